@@ -4,6 +4,7 @@ import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import java.time.Duration;
 import java.util.List;
 import java.util.TreeSet;
@@ -27,7 +28,8 @@ public record GroupConfig(
     List<NodeName> runners,
     List<NodeName> prefer,
     @Nullable Duration failback,
-    List<Leftover> leftovers) {
+    List<Leftover> leftovers,
+    @Nullable ZoneName preferZone) {
 
   public GroupConfig {
     runners = List.copyOf(runners);
@@ -40,6 +42,14 @@ public record GroupConfig(
     TreeSet<String> resources = new TreeSet<>();
     leftovers.forEach(leftover -> resources.add(leftover.key()));
     return new GroupSpec(
-        type, GroupSpec.Origin.FILE, lease, runners, prefer, failback, resources, false);
+        type,
+        GroupSpec.Origin.FILE,
+        lease,
+        runners,
+        prefer,
+        failback,
+        resources,
+        false,
+        preferZone);
   }
 }

@@ -2,6 +2,7 @@ package dev.koi.config;
 
 import dev.koi.core.lease.Profile;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import java.time.Duration;
 import java.util.List;
 
@@ -47,6 +48,14 @@ final class GroupKeys {
       Setting.optional(
               "group.prefer", NODES, "nobody", "The nodes that should hold it, best first.")
           .inPlace();
+  static final Setting<ZoneName> PREFER_ZONE =
+      Setting.optional(
+              "group.prefer_zone",
+              new Kind.Zone(),
+              "no zone",
+              "The [zone](../explanation/zones.md) that should hold it. Its nodes come after those"
+                  + " of `prefer`.")
+          .inPlace();
   static final Setting<Duration> FAILBACK =
       Setting.of(
               "group.failback",
@@ -70,7 +79,7 @@ final class GroupKeys {
           .inPlace();
 
   static final List<Setting<?>> ALL =
-      List.of(FOLDER, TYPE, PROFILE, RUNNERS, PREFER, FAILBACK, ROLE, PACKAGE_FOLDER);
+      List.of(FOLDER, TYPE, PROFILE, RUNNERS, PREFER, PREFER_ZONE, FAILBACK, ROLE, PACKAGE_FOLDER);
 
   private GroupKeys() {}
 }

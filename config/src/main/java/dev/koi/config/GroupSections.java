@@ -68,7 +68,12 @@ final class GroupSections {
           "group.role of group default: accepted, and changes nothing in this version");
     }
     return !keys.get(ClassSettings.LEFTOVERS).isEmpty() // no other group may have them (SAFETY E10)
-        || Stream.of(GroupKeys.RUNNERS, GroupKeys.PREFER, GroupKeys.FAILBACK, GroupKeys.PROFILE)
+        || Stream.of(
+                GroupKeys.RUNNERS,
+                GroupKeys.PREFER,
+                GroupKeys.PREFER_ZONE,
+                GroupKeys.FAILBACK,
+                GroupKeys.PROFILE)
             .anyMatch(keys::isWritten);
   }
 
@@ -107,6 +112,7 @@ final class GroupSections {
         keys.or(GroupKeys.RUNNERS, List.of()).stream().distinct().toList(),
         keys.or(GroupKeys.PREFER, List.of()).stream().distinct().toList(),
         failback.isZero() ? null : failback,
-        keys.get(ClassSettings.LEFTOVERS));
+        keys.get(ClassSettings.LEFTOVERS),
+        keys.find(GroupKeys.PREFER_ZONE));
   }
 }

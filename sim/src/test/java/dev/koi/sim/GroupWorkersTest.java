@@ -304,7 +304,8 @@ class GroupWorkersTest {
         List.of(),
         List.of(new NodeName("a")),
         null,
-        List.of(leftovers));
+        List.of(leftovers),
+        null);
   }
 
   private void reconfigure() {

@@ -375,10 +375,17 @@ public final class DefinitionChange {
     if (key != null
         && key.level() > FeatureLevel.DEFINITION
         && client.featureLevel() < key.level()) {
-      throw Refused.because(
-          "%s needs feature level %d: upgrade every node, then run `koi upgrade finalize`"
-              .formatted(key.name(), key.level()));
+      throw needsLevel(key.name(), key.level());
     }
+    if (wanted.prefersZone() && client.featureLevel() < FeatureLevel.ZONES) {
+      throw needsLevel("prefer_zone", FeatureLevel.ZONES);
+    }
+  }
+
+  private static Refused needsLevel(String key, int level) {
+    return Refused.because(
+        "%s needs feature level %d: upgrade every node, then run `koi upgrade finalize`"
+            .formatted(key, level));
   }
 
   private void requireDrills() throws Refused {

@@ -6,6 +6,7 @@ import dev.koi.cli.definition.Argument;
 import dev.koi.cli.definition.CommandCatalog;
 import dev.koi.cli.definition.CommandDefinition;
 import dev.koi.cli.definition.Invocation;
+import dev.koi.cli.definition.OptionDefinition;
 import dev.koi.cli.definition.Purpose;
 import dev.koi.cli.definition.SharedOptions;
 import dev.koi.wire.api.Command;
@@ -16,6 +17,9 @@ import org.jspecify.annotations.Nullable;
 final class NodeCommands {
 
   private static final String ONE_GROUP = "Only this group (default: all of the node's).";
+
+  private static final OptionDefinition ZONE =
+      OptionDefinition.of("--zone", List.of("ZONE"), "All runners of this zone, in place of NODE.");
 
   private NodeCommands() {}
 
@@ -48,21 +52,21 @@ final class NodeCommands {
                     + " taken 2 s, except with -o json.",
                 "koi recover",
                 "koi recover b"),
-        order(Command.DRAIN)
-            .arguments(Argument.NODE)
+        ofNodeOrZone(Command.DRAIN)
             .help(
                 Purpose.NODE,
                 "Moves all groups off a node. Its services keep running as standbys, and it is"
                     + " given no group until 'koi undrain', also after a restart. A group that no"
                     + " other node can take stays there.",
-                "koi drain b --reason 'kernel update'"),
-        order(Command.UNDRAIN)
-            .arguments(Argument.NODE)
+                "koi drain b --reason 'kernel update'",
+                "koi drain --zone east"),
+        ofNodeOrZone(Command.UNDRAIN)
             .help(
                 Purpose.NODE,
                 "Lets a drained node take groups again. Nothing moves back, except groups with "
                     + "'failback after'.",
-                "koi undrain b"),
+                "koi undrain b",
+                "koi undrain --zone east"),
         order(Command.MAINTENANCE)
             .arguments(Argument.text("on|off", "One of these words."))
             .group("Only this group.")
@@ -107,6 +111,22 @@ final class NodeCommands {
                     + " check first, or power it off.",
                 "koi confirm-dead b --reason 'power supply burnt, unplugged'",
                 "koi confirm-dead b --yes --reason 'wiped'  # in a script, without a prompt"));
+  }
+
+  private static CommandDefinition.Builder ofNodeOrZone(Command command) {
+    return order(command)
+        .arguments(Argument.NODE.optional())
+        .options(ZONE)
+        .validator(
+            line ->
+                line.node() == null && !line.options().has(ZONE)
+                    ? Invocation.missing("NODE", line.definition())
+                    : null)
+        .request(
+            line ->
+                line.options().has(ZONE)
+                    ? line.zoneRequest(line.options().values(ZONE).getLast(), null)
+                    : line.request());
   }
 
   private static boolean isOn(@Nullable String word) {

@@ -47,7 +47,7 @@ public final class GroupsText {
         row.add(Cell.of(settings.groupClass()));
         row.add(Cell.of(failback(settings)));
         row.add(Cell.of(names(settings.runners(), "any")));
-        row.add(Cell.of(names(settings.prefer(), "-")));
+        row.add(Cell.of(preferred(settings)));
       }
       table.row(row);
     }
@@ -70,6 +70,14 @@ public final class GroupsText {
     return out.toString();
   }
 
+  private static String preferred(GroupsView.Settings settings) {
+    List<String> all = new ArrayList<>(settings.prefer());
+    if (settings.preferZone() != null) {
+      all.add("zone " + settings.preferZone());
+    }
+    return names(all, "-");
+  }
+
   private static void facts(GroupsView.Entry entry, StringBuilder out, Look look) {
     StatusView.Group group = entry.status();
     GroupsView.Settings settings = entry.settings();
@@ -90,7 +98,7 @@ public final class GroupsText {
             + ", failover after "
             + Ages.text(settings.failoverAfterMillis()));
     facts.put("runners", names(settings.runners(), "any"));
-    facts.put("prefer", names(settings.prefer(), "-"));
+    facts.put("prefer", preferred(settings));
     facts.put("failback", failback(settings));
     facts.put("resources", names(settings.resources(), "-"));
     if (group.replication() != null) {

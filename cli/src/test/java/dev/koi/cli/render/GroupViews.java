@@ -116,7 +116,8 @@ public final class GroupViews {
             List.of("a"),
             300_000L,
             List.of("10.0.0.9/24"),
-            false);
+            false,
+            null);
     var web =
         new GroupsView.Settings(
             "package",
@@ -128,7 +129,8 @@ public final class GroupViews {
             List.of(),
             null,
             List.of(),
-            true);
+            true,
+            null);
     var promoted = new StatusView.Service("db", "pg", ServiceState.PROMOTED, "status", false, null);
     var failed =
         new StatusView.Service("db", "pg", ServiceState.FAILED, null, true, "start: exit code 1");

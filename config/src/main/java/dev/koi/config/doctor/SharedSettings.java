@@ -62,6 +62,9 @@ public final class SharedSettings {
                   "runners",
                   group.runners().stream().map(String::valueOf).sorted().toList());
               all.add(name.text(), "prefer", group.prefer());
+              if (group.preferZone() != null) {
+                all.add(name.text(), "prefer_zone", group.preferZone());
+              }
               all.add(name.text(), "failback", group.failback());
               all.add(name.text(), "leftovers", group.spec().resources());
             });

@@ -2,6 +2,7 @@ package dev.koi.core.agreed;
 
 import dev.koi.core.lease.Timing;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param resources addresses, mounts and units, each of which belongs to one group (SAFETY E10)
  * @param removed its holder is recalled and it is not granted again. The entry stays, so that a
  *     file that still has the group does not declare it again by itself
+ * @param preferZone the zone whose nodes come right after {@code prefer}; null if there is none. It
+ *     is stored only from {@link FeatureLevel#ZONES} on
  */
 public record GroupSpec(
     Type type,
@@ -29,7 +32,11 @@ public record GroupSpec(
     List<NodeName> prefer,
     @Nullable Duration failback,
     SortedSet<String> resources,
-    boolean removed) {
+    boolean removed,
+    @Nullable ZoneName preferZone) {
+
+  /** The {@link #rank} of the nodes that the group does not prefer. */
+  public static final int NOT_PREFERRED = Integer.MAX_VALUE;
 
   /** What the group runs. */
   public enum Type {
@@ -53,6 +60,19 @@ public record GroupSpec(
     resources = Collections.unmodifiableSortedSet(new TreeSet<>(resources));
   }
 
+  /** Without a preferred zone. */
+  public GroupSpec(
+      Type type,
+      Origin origin,
+      Timing timing,
+      List<NodeName> runners,
+      List<NodeName> prefer,
+      @Nullable Duration failback,
+      SortedSet<String> resources,
+      boolean removed) {
+    this(type, origin, timing, runners, prefer, failback, resources, removed, null);
+  }
+
   /** A group of koi.conf that any runner may hold. */
   public static GroupSpec of(Timing timing) {
     return new GroupSpec(
@@ -63,12 +83,32 @@ public record GroupSpec(
     return runners.isEmpty() || runners.contains(node);
   }
 
+  /** How much the group prefers a node, 0 being the most. */
+  public int rank(NodeName node, @Nullable ZoneName zone) {
+    int index = prefer.indexOf(node);
+    if (index >= 0) {
+      return index;
+    }
+    return preferZone != null && preferZone.equals(zone) ? prefer.size() : NOT_PREFERRED;
+  }
+
+  /** Whether a node could have a better {@link #rank} than this one. */
+  public boolean prefersOthersTo(NodeName node, @Nullable ZoneName zone) {
+    return (!prefer.isEmpty() || preferZone != null) && rank(node, zone) > 0;
+  }
+
+  public GroupSpec preferring(@Nullable ZoneName zone) {
+    return new GroupSpec(type, origin, timing, runners, prefer, failback, resources, removed, zone);
+  }
+
   /** With what a package's control script says. */
   public GroupSpec with(Timing lease, List<NodeName> preferred) {
-    return new GroupSpec(type, origin, lease, runners, preferred, failback, resources, removed);
+    return new GroupSpec(
+        type, origin, lease, runners, preferred, failback, resources, removed, preferZone);
   }
 
   public GroupSpec asRemoved() {
-    return new GroupSpec(type, origin, timing, runners, prefer, failback, resources, true);
+    return new GroupSpec(
+        type, origin, timing, runners, prefer, failback, resources, true, preferZone);
   }
 }

@@ -10,6 +10,7 @@ import dev.koi.core.message.Declarations.Definition;
 import dev.koi.core.message.Declarations.Purpose;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -149,6 +150,14 @@ public final class DeclarationPlanner {
               .formatted(name, name));
       return null;
     }
+    if (spec.preferZone() != null && agreed.level() < FeatureLevel.ZONES) {
+      // An older elector would stop at that entry. At a start, the group still has to run.
+      errors.add(
+          ("Group %s has `prefer_zone`, which needs feature level %d: upgrade every node, then run"
+                  + " `koi upgrade finalize` and `koi reconfigure`.")
+              .formatted(name, FeatureLevel.ZONES));
+      spec = spec.preferring(null);
+    }
     if (!definition.lacksScript()) {
       return spec;
     }
@@ -234,6 +243,13 @@ public final class DeclarationPlanner {
             .formatted(name, node);
       }
     }
+    ZoneName zone = spec.preferZone();
+    if (zone != null
+        && (before == null || !zone.equals(before.preferZone()))
+        && nodes.byName().values().stream().noneMatch(node -> zone.equals(node.zone()))) {
+      return "Group %s prefers the unknown zone %s: correct the name, or first set `node.zone` there."
+          .formatted(name, zone);
+    }
     if (!spec.runners().isEmpty()
         && spec.runners().stream().noneMatch(node -> nodes.get(node).runner())) {
       return "Group %s has no eligible runner: `node.runner` is false on %s."
@@ -294,6 +310,9 @@ public final class DeclarationPlanner {
     }
     if (!before.prefer().equals(after.prefer())) {
       parts.add("prefer");
+    }
+    if (!Objects.equals(before.preferZone(), after.preferZone())) {
+      parts.add("prefer_zone");
     }
     if (!Objects.equals(before.failback(), after.failback())) {
       parts.add("failback");

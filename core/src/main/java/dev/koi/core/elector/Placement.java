@@ -139,18 +139,19 @@ final class Placement {
         || healthy.stream().anyMatch(r -> r.preference() < best.preference())) {
       return Preference.FEWEST_FAILING_CHECKS;
     }
-    if (best.preference() != Integer.MAX_VALUE) {
+    if (best.preference() != GroupSpec.NOT_PREFERRED) {
       return Preference.PREFERRED;
     }
     boolean byLoad = equal.stream().anyMatch(r -> r.masters() > best.masters());
     return byLoad ? Preference.FEWEST_MASTERS : Preference.LONGEST_UP;
   }
 
-  /** The node's position in {@code prefer}; the nodes that are not listed share the last one. */
+  /** The node's {@link GroupSpec#rank} by {@code prefer} and {@code prefer_zone}. */
   int preference(GroupName group, Peer peer) {
     GroupSpec spec = at.agreed().spec().group(group);
-    int index = spec == null ? -1 : spec.prefer().indexOf(peer.card().name());
-    return index < 0 ? Integer.MAX_VALUE : index;
+    return spec == null
+        ? GroupSpec.NOT_PREFERRED
+        : spec.rank(peer.card().name(), peer.card().zone());
   }
 
   /**

@@ -404,7 +404,7 @@ public final class FailoverAssembly {
               ? object.equals("restore") && words.contains(group.text())
               : List.of("apply,", "restart", "reload", "hand-back").contains(verb)
                   || (verb.equals("drill") && object.equals(group.text()));
-      case DRAIN -> verb.equals("drain") && ofNode;
+      case DRAIN -> verb.equals("drain") && (ofNode || object.equals("--zone"));
       case STOP ->
           verb.equals("package")
               ? object.equals("stop") && words.contains(group.text())

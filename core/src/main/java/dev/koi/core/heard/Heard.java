@@ -9,6 +9,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -217,6 +218,12 @@ public final class Heard {
     }
     NodeName former = formerNames.get(id);
     return former != null && called(former).isEmpty() ? former : new NodeName(id.toString());
+  }
+
+  /** Its label; null if it has none, or is not known. */
+  public @Nullable ZoneName zoneOf(NodeId id) {
+    Peer peer = peers.get(id);
+    return peer == null ? null : peer.card().zone();
   }
 
   public List<Peer> fresh(Moment now, Duration patience) {

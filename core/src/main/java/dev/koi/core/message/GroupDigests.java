@@ -62,6 +62,8 @@ public record GroupDigests(long settings, long scripts, List<ServiceDigest> serv
       timing = Profile.NORMAL.lease().as(timing.kind(), new Watchdog(Duration.ZERO));
       prefer = List.of();
     }
+    // A group without a preferred zone keeps the digest that older nodes compute.
+    String zone = spec.preferZone() == null ? "" : " zone:" + spec.preferZone();
     return ofText(
         String.join(
             "\n",
@@ -73,7 +75,7 @@ public record GroupDigests(long settings, long scripts, List<ServiceDigest> serv
             Long.toString(timing.budget().toNanos()),
             Long.toString(timing.end().toNanos()),
             String.join(" ", spec.runners().stream().map(node -> node.text()).sorted().toList()),
-            String.join(" ", prefer.stream().map(node -> node.text()).toList()),
+            String.join(" ", prefer.stream().map(node -> node.text()).toList()) + zone,
             failback == null ? "never" : failback.toString(),
             String.join("\0", spec.resources())));
   }

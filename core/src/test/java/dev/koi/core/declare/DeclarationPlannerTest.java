@@ -13,6 +13,7 @@ import dev.koi.core.message.Declarations.Definition;
 import dev.koi.core.message.Declarations.Purpose;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,6 +48,24 @@ class DeclarationPlannerTest {
   void levelOneRefuses() {
     agreed = Agreed.EMPTY;
     assertRefused(send(Purpose.PACKAGE_INIT, Map.of("web", INITED)), "koi upgrade finalize");
+  }
+
+  @Test
+  void aPreferredZoneIsNotStoredBelowItsFeatureLevel() {
+    GroupSpec zoned = PLAIN.preferring(new ZoneName("east"));
+    assertRefused(send(Purpose.RECONFIGURE, Map.of("web", zoned)), "feature level 5");
+    send(Purpose.AUTOMATIC, Map.of("web", zoned));
+    assertThat(agreed.spec().group(WEB)).isEqualTo(PLAIN);
+  }
+
+  @Test
+  void aPreferredZoneNeedsANode() {
+    agreed = agreed.replay(new Change.LevelRaised(FeatureLevel.ZONES));
+    GroupSpec zoned = PLAIN.preferring(new ZoneName("east"));
+    assertRefused(send(Purpose.RECONFIGURE, Map.of("web", zoned)), "unknown zone east");
+    nodes.put(B, new KnownNodes.Node(true, true, Set.of(), new ZoneName("east")));
+    send(Purpose.RECONFIGURE, Map.of("web", zoned));
+    assertThat(agreed.spec().group(WEB)).isEqualTo(zoned);
   }
 
   @Test

@@ -113,7 +113,8 @@ public final class Declaration {
         prefer,
         written.failback(),
         written.resources(),
-        false);
+        false,
+        written.preferZone());
   }
 
   boolean isEmpty() {

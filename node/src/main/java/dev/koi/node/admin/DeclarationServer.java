@@ -174,7 +174,8 @@ public final class DeclarationServer {
                   .map(GroupReport::group)
                   .collect(Collectors.toSet());
       nodes.put(
-          peer.card().name(), new KnownNodes.Node(peer.card().runner(), report != null, groups));
+          peer.card().name(),
+          new KnownNodes.Node(peer.card().runner(), report != null, groups, peer.card().zone()));
     }
     return new KnownNodes(nodes);
   }

@@ -168,7 +168,8 @@ public final class GroupDeclarer {
             List.of(),
             List.of(),
             null,
-            List.of());
+            List.of(),
+            null);
     return begin(Purpose.PACKAGE_INIT, new TreeMap<>(Map.of(name, group)), new TreeSet<>(), now);
   }
 

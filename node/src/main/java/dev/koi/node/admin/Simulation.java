@@ -93,7 +93,10 @@ final class Simulation {
       Peer peer = at.heard().named(Objects.requireNonNull(request.node())).orElse(null);
       return peer == null
           ? GroupNames.unknownNode(cluster, request)
-          : view(kill(peer.card().name().text(), List.of(peer)), List.of(losses.of(peer)), losses.reboot(peer));
+          : view(
+              kill(peer.card().name().text(), List.of(peer)),
+              List.of(losses.of(peer)),
+              losses.reboot(peer));
     }
     Request order =
         ExplainRequest.MAINTENANCE.equals(action)
@@ -151,7 +154,8 @@ final class Simulation {
       warnOfSurvivor(lost);
     }
     if (lost.contains(cluster.self().id())) {
-      warnings.add(name(cluster.self().id()) + " is the leader, so another one would be elected first.");
+      warnings.add(
+          name(cluster.self().id()) + " is the leader, so another one would be elected first.");
     }
     Forecast forecast = Forecast.ofLoss(at, lost);
     forecast.outcomes().forEach((group, outcome) -> add(group, outcome, forecast.after(), true));
@@ -311,8 +315,8 @@ final class Simulation {
         && g.because() == Preference.NAMED
         && spec != null
         && spec.failback() != null
-        && !spec.prefer().isEmpty()
-        && !spec.prefer().getFirst().equals(cluster.nameOf(granted.to()))) {
+        && spec.prefersOthersTo(
+            cluster.nameOf(granted.to()), cluster.heard().zoneOf(granted.to()))) {
       warn(group, "Failback would later return %s to a preferred node.");
     }
   }

@@ -121,7 +121,8 @@ final class GroupViews {
         spec.prefer().stream().map(NodeName::text).toList(),
         failback == null ? null : (Long) failback.toMillis(),
         List.copyOf(spec.resources()),
-        spec.removed());
+        spec.removed(),
+        Objects.toString(spec.preferZone(), null));
   }
 
   List<GroupsView.Runner> runners(GroupName name) {

@@ -290,10 +290,11 @@ public final class WhyBuilder {
       return "; by the ranking checks it is %s than the master"
           .formatted(penalty < failing ? "better" : "no better");
     }
-    int own = spec == null ? -1 : spec.prefer().indexOf(peer.card().name());
     int ofHolder =
-        spec == null || holder == null ? -1 : spec.prefer().indexOf(cluster.nameOf(holder.node()));
-    if (spec == null || own < 0 || (ofHolder >= 0 && ofHolder < own)) {
+        spec == null || holder == null
+            ? GroupSpec.NOT_PREFERRED
+            : spec.rank(cluster.nameOf(holder.node()), cluster.heard().zoneOf(holder.node()));
+    if (spec == null || spec.rank(peer.card().name(), peer.card().zone()) >= ofHolder) {
       return "; a working master is not replaced";
     }
     return spec.failback() == null

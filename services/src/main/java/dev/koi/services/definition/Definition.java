@@ -121,6 +121,12 @@ public final class Definition {
         .max(Comparator.comparingInt(ServiceKey::level));
   }
 
+  /** Whether one of its groups has the key {@code prefer_zone}. */
+  public boolean prefersZone() {
+    return Entries.all(entries, DefinitionTree.GROUP).stream()
+        .anyMatch(group -> Entries.find(group.children(), "prefer_zone") != null);
+  }
+
   /** Returns the entries of all services, including those for single nodes. */
   List<Entry> serviceEntries() {
     List<Entry> keys = new ArrayList<>();

@@ -57,6 +57,7 @@ public record GroupsView(int version, String observer, int level, List<Entry> gr
    * @param failbackMillis null: never
    * @param resources addresses, mounts and units
    * @param removed it was removed, and its last master has not released it yet
+   * @param preferZone null: it prefers no zone
    */
   @Json
   public record Settings(
@@ -69,7 +70,8 @@ public record GroupsView(int version, String observer, int level, List<Entry> gr
       List<String> prefer,
       @Nullable Long failbackMillis,
       List<String> resources,
-      boolean removed) {
+      boolean removed,
+      @Nullable String preferZone) {
 
     public Settings {
       Checks.present(type, "settings.type");

@@ -133,7 +133,7 @@ public record Request(
   }
 
   private static void checkZone(Command command, String zone, @Nullable String node) {
-    if (command != Command.SIMULATE) {
+    if (command != Command.SIMULATE && command != Command.DRAIN && command != Command.UNDRAIN) {
       throw new IllegalArgumentException(command.word() + " takes no zone");
     }
     if (node != null) {

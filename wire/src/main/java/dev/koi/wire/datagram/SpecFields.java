@@ -10,6 +10,7 @@ import dev.koi.core.agreed.Wish;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import dev.koi.wire.proto.SpecProto;
 import java.time.Duration;
 import java.util.Map;
@@ -133,6 +134,9 @@ public final class SpecFields {
             .setRemoved(spec.removed());
     spec.runners().forEach(node -> b.addRunners(node.text()));
     spec.prefer().forEach(node -> b.addPrefer(node.text()));
+    if (spec.preferZone() != null) {
+      b.setPreferZone(spec.preferZone().text());
+    }
     Duration failback = spec.failback();
     if (failback != null) {
       b.setFailbackNanos(Fields.nanos(failback));
@@ -150,7 +154,8 @@ public final class SpecFields {
         p.getPreferList().stream().map(NodeName::new).toList(),
         p.hasFailbackNanos() ? Fields.duration(p.getFailbackNanos()) : null,
         new TreeSet<>(p.getResourcesList()),
-        p.getRemoved());
+        p.getRemoved(),
+        p.getPreferZone().isEmpty() ? null : new ZoneName(p.getPreferZone()));
   }
 
   /** A level as a field in which 1 is left out. */

@@ -24,29 +24,35 @@ import dev.koi.wire.api.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
-/** Tells when a drain is done: each of the node's groups is promoted elsewhere, or cannot be. */
+/** Tells when a drain is done: each of the nodes' groups is promoted elsewhere, or cannot be. */
 final class DrainCompletion implements Plan.Completion {
 
   /** A standby may be unfit for a moment; for so long that is not reported as an obstacle. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
   private final ClusterView cluster;
-  private final NodeId node;
+  private final Set<NodeId> nodes;
+  private final String subject;
+  private final String argument;
 
-  /** The groups that the node has held since the order. */
+  /** The groups that the nodes have held since the order. */
   private final SortedSet<GroupName> held = new TreeSet<>();
 
   private @Nullable Moment stuckSince;
 
-  DrainCompletion(ClusterView cluster, NodeId node) {
+  /** The answer calls the nodes {@code subject}, and {@code koi undrain} takes {@code argument}. */
+  DrainCompletion(ClusterView cluster, Set<NodeId> nodes, String subject, String argument) {
     this.cluster = cluster;
-    this.node = node;
+    this.nodes = nodes;
+    this.subject = subject;
+    this.argument = argument;
     noteHeld();
   }
 
@@ -56,7 +62,7 @@ final class DrainCompletion implements Plan.Completion {
         .groups()
         .forEach(
             (name, state) -> {
-              if (state.isHeldBy(node)) {
+              if (nodes.stream().anyMatch(state::isHeldBy)) {
                 held.add(name);
               }
             });
@@ -73,11 +79,11 @@ final class DrainCompletion implements Plan.Completion {
     SortedMap<String, List<GroupName>> stuck = new TreeMap<>();
     for (GroupName group : held) {
       NodeId master = MasterOrders.promoted(cluster, group);
-      if (master != null && !master.equals(node)) {
+      if (master != null && !nodes.contains(master)) {
         moved.computeIfAbsent(cluster.nameOf(master), _ -> new ArrayList<>()).add(group);
       } else if (at.agreed().group(group).holder() != null
           || Groups.needsMaster(at.agreed(), group)) {
-        String obstacle = obstacle(at, group, node);
+        String obstacle = obstacle(at, group);
         if (obstacle == null) {
           stuckSince = null;
           return null;
@@ -87,16 +93,14 @@ final class DrainCompletion implements Plan.Completion {
     }
     Moment since = stuckSince == null ? now : stuckSince;
     stuckSince = since;
-    return !stuck.isEmpty() && now.since(since).compareTo(GRACE) < 0
-        ? null
-        : answer(cluster.nameOf(node), moved, stuck);
+    return !stuck.isEmpty() && now.since(since).compareTo(GRACE) < 0 ? null : answer(moved, stuck);
   }
 
   /** Why the group gets no master on another node; null if it is on its way. */
-  private static @Nullable String obstacle(Situation at, GroupName group, NodeId node) {
+  private @Nullable String obstacle(Situation at, GroupName group) {
     Agreed agreed = at.agreed();
     GroupState state = agreed.group(group);
-    boolean here = state.isHeldBy(node);
+    boolean here = nodes.stream().anyMatch(state::isHeldBy);
     if (agreed.maintenance(group)) {
       return "the group is in maintenance";
     }
@@ -118,7 +122,7 @@ final class DrainCompletion implements Plan.Completion {
     Candidates candidates = new Candidates(at);
     SortedSet<String> unfit = new TreeSet<>();
     for (Peer peer : at.heard().peers().values()) {
-      if (!peer.id().equals(node) && Groups.concerns(agreed, group, peer)) {
+      if (!nodes.contains(peer.id()) && Groups.concerns(agreed, group, peer)) {
         Fitness fitness = candidates.fitness(peer, group);
         if (Candidates.mayServe(fitness)) {
           return null;
@@ -133,15 +137,13 @@ final class DrainCompletion implements Plan.Completion {
         + (here ? "" : ", so it has no master now");
   }
 
-  private static Response answer(
-      NodeName node,
-      SortedMap<NodeName, List<GroupName>> moved,
-      SortedMap<String, List<GroupName>> stuck) {
+  private Response answer(
+      SortedMap<NodeName, List<GroupName>> moved, SortedMap<String, List<GroupName>> stuck) {
     List<String> lines = new ArrayList<>();
     lines.add(
         stuck.isEmpty()
-            ? "%1$s is drained and takes no group until `koi undrain %1$s`".formatted(node)
-            : node
+            ? "%s is drained and takes no group until `koi undrain %s`".formatted(subject, argument)
+            : subject
                 + " takes no new group, but some of its groups cannot move yet; they move when they"
                 + " can");
     stuck.forEach(

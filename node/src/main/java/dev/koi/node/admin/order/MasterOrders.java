@@ -23,6 +23,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.name.ZoneName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.English;
 import dev.koi.core.status.Groups;
@@ -285,18 +286,18 @@ final class MasterOrders implements OrderType {
   private String failback(GroupName group, NodeName master) {
     GroupSpec spec = cluster.agreed().spec().group(group);
     Duration delay = spec == null ? null : spec.failback();
-    if (spec == null
-        || delay == null
-        || spec.prefer().isEmpty()
-        || spec.prefer().getFirst().equals(master)) {
+    ZoneName zone =
+        cluster.heard().named(master.text()).map(peer -> peer.card().zone()).orElse(null);
+    if (spec == null || delay == null || !spec.prefersOthersTo(master, zone)) {
       return "";
     }
     boolean ranksLower =
-        cluster.heard().called(spec.prefer().getFirst()).stream()
+        cluster.heard().peers().values().stream()
+            .filter(peer -> spec.rank(peer.card().name(), peer.card().zone()) == 0)
             .anyMatch(peer -> RankingResults.of(peer, group).penalty() > 0);
     return "\nThe group prefers %s and has `failback after %s`, so it will move back%s."
         .formatted(
-            spec.prefer().getFirst(),
+            spec.prefer().isEmpty() ? "zone " + spec.preferZone() : spec.prefer().getFirst(),
             Durations.text(delay),
             ranksLower ? " once the ranking checks allow it" : "");
   }

@@ -51,6 +51,7 @@ public interface OrderType {
             : node + (group.isEmpty() ? "" : " --group" + group);
     return request.command().word()
         + arguments
+        + (request.zone() == null ? "" : " --zone " + request.zone())
         + (request.acceptDataLoss() ? " --accept-data-loss" : "");
   }
 }
