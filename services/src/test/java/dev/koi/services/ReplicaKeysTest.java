@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.config.text.LagAmounts;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.replication.OtherZone;
 import dev.koi.core.service.BackupSchedule;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.StandbyOf;
@@ -62,6 +63,16 @@ class ReplicaKeysTest {
             errors(
                 "replicated true\nsync_replicas 0\nmax_failover_lag 1MB\nwithout_standbys block"))
         .contains("no write waits");
+  }
+
+  @Test
+  void anotherZoneIsPreferredUnlessItIsRequiredOrOff() {
+    assertThat(options("replicated true").replication().otherZone()).isEqualTo(OtherZone.PREFER);
+    assertThat(options("replicated true\nother_zone require").replication().otherZone())
+        .isEqualTo(OtherZone.REQUIRE);
+    assertThat(errors("replicated true\nother_zone always")).contains(":2:", "require");
+    assertThat(errors("replicated true\nsync_replicas 0\nmax_failover_lag 1\nother_zone require"))
+        .contains(":4:", "no write waits");
   }
 
   @Test

@@ -70,7 +70,8 @@ class RecordedCommandsTest {
           kv cas k 7 --unset, kv cas k 7, kv cas k x v, kv import, kv import none.json --yes, kv watch a b,
           promote -- b, status -t soon, status -o xml, status -o, stauts, handover --no-wait,
           why --group db, move --group db b, move db b --group db, restart, drain b -w, kv get k -w,
-          events -w, status --follow, status -p 1
+          events -w, status --follow, status -p 1, simulate --kill-zone east, drain --zone east,
+          undrain --zone east, drain b --zone east, drain --zone a/b
           """);
 
   /** They all end by themselves, so -w and --follow are not among them. */

@@ -56,6 +56,27 @@ class RepeatedSetupTest {
   }
 
   @Test
+  void theZoneIsWrittenAndComparedOnlyIfItIsGiven() throws Exception {
+    for (String command : List.of(INIT, "join koi1-x")) {
+      Run refused = koi(command + " --zone a/b");
+      assertThat(refused.code()).isEqualTo(2);
+      assertThat(refused.err()).contains("--zone has 1 to 64 letters");
+    }
+    assertThat(files()).isEmpty();
+    koi(INIT + " --zone east");
+    Path file = folder.resolve("koi.conf");
+    assertThat(file).content().contains("zone east");
+    assertThat(koi(INIT + " --if-missing").code()).isZero();
+    assertThat(koi(INIT + " --if-missing --zone east").code()).isZero();
+    assertRefused(koi(INIT + " --if-missing --zone west"), "node.zone is east, not west");
+
+    Files.writeString(file, "node {\n  zone \"room 1\"\n}\n");
+    Run check = Run.koi("config", "check", "-f", file.toString());
+    assertThat(check.code()).isNotZero();
+    assertThat(check.out() + check.err()).contains("koi.conf:2:", "a zone's name", "room 1");
+  }
+
+  @Test
   void initNamesEachDifference() throws Exception {
     koi(INIT);
     Map<Path, String> before = files();

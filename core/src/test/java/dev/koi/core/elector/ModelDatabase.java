@@ -2,6 +2,7 @@ package dev.koi.core.elector;
 
 import dev.koi.core.message.PrepareAnswer;
 import dev.koi.core.name.Epoch;
+import dev.koi.core.name.ZoneName;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaFacts;
@@ -42,6 +43,9 @@ final class ModelDatabase {
 
   /** Its settings keep it from acknowledging writes. */
   boolean barred;
+
+  /** Its label; null if it has none. */
+  ZoneName zone;
 
   /** A restore has replaced its data. */
   boolean restored;
@@ -166,7 +170,8 @@ final class ModelDatabase {
             policy.blocks(),
             policy.hasSyncScript(),
             !barred,
-            policy.maxLag());
+            policy.maxLag(),
+            policy.otherZone());
     Long lag = source == null ? null : position().lagBehind(source.position());
     return replicated
         ? new ReplicaReport(

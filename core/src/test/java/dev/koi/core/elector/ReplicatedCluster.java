@@ -28,9 +28,11 @@ import dev.koi.core.name.Cast;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.English;
+import dev.koi.core.replication.OtherZone;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.ReplicationPolicy;
@@ -68,6 +70,8 @@ import java.util.TreeSet;
  *   b barred | lag N|off   b never acknowledges; replication becomes asynchronous or synchronous
  *   pitr N [b] | cancel    the data is restored to N records; the user stops that
  *   b prepare ready|waiting|failed | b replays | waive | failback b    prepare has a time-out of 3 s
+ *   zones ab cd [require|off]    a and b are in one zone, c and d in another; at feature level 5
+ *   b zone NAME|none       its label changes
  *   show | +MS
  * </pre>
  */
@@ -84,6 +88,9 @@ final class ReplicatedCluster {
   final List<Integer> acknowledged = new ArrayList<>();
   Agreed agreed = Agreed.EMPTY.replay(new Change.LevelRaised(FeatureLevel.GROUPS));
   int promotions;
+
+  /** Whether each write must be in two zones when it is acknowledged. */
+  boolean checksZones;
 
   /** How many records a standby copies in a step. */
   int speed = Integer.MAX_VALUE;
@@ -133,6 +140,7 @@ final class ReplicatedCluster {
     said.clear();
     switch (w[0]) {
       case "nodes" -> declare(List.of(w).subList(1, w.length));
+      case "zones" -> label(List.of(w).subList(1, w.length));
       case "write" -> write(Integer.parseInt(w[1]));
       case "move" -> commit(new Change.Steered(DB, false, Cast.node(w[1]), w.length > 2));
       case "elect" -> commit(new Change.Steered(DB, false, null, w.length > 1));
@@ -183,6 +191,21 @@ final class ReplicatedCluster {
     List<NodeName> runners =
         words.contains("listed") ? nodes.keySet().stream().map(NodeName::new).toList() : List.of();
     declareGroup(runners, List.of(), null);
+  }
+
+  private void label(List<String> words) {
+    commit(new Change.LevelRaised(FeatureLevel.ZONES));
+    for (String word : words) {
+      if (word.equals("require") || word.equals("off")) {
+        OtherZone choice = OtherZone.valueOf(word.toUpperCase(Locale.ROOT));
+        boolean blocks = policy.blocks() || choice == OtherZone.REQUIRE;
+        policy =
+            new ReplicationPolicy(
+                policy.syncReplicas(), blocks, policy.hasSyncScript(), true, null, choice);
+      } else {
+        word.chars().forEach(c -> nodes.get(Character.toString(c)).zone = new ZoneName(word));
+      }
+    }
   }
 
   private void declareGroup(List<NodeName> runners, List<NodeName> prefer, Duration failback) {
@@ -276,6 +299,7 @@ final class ReplicatedCluster {
       case "prepare" ->
           node.prepare =
               new PrepareAnswer(PrepareAnswer.State.valueOf(w[2].toUpperCase(Locale.ROOT)), w[2]);
+      case "zone" -> node.zone = w[2].equals("none") ? null : new ZoneName(w[2]);
       case "barred" -> node.barred = true;
       case "wipe" -> node.wipe(Integer.parseInt(w[2]));
       case "has" -> {
@@ -304,8 +328,21 @@ final class ReplicatedCluster {
     nodes.values().forEach(node -> node.receive(speed));
     ModelDatabase master = master();
     while (master != null && settled < master.log.size() && isAcknowledged(master, settled)) {
+      if (checksZones) {
+        assertThat(zonesWith(master.log.get(settled)))
+            .as("zones with an acknowledged write")
+            .isGreaterThan(1);
+      }
       acknowledged.add(master.log.get(settled++));
     }
+  }
+
+  private long zonesWith(Integer write) {
+    return nodes.values().stream()
+        .filter(node -> node.log.contains(write))
+        .map(node -> node.zone)
+        .distinct()
+        .count();
   }
 
   /** Without a sync script the client waits for any standbys, as with Redis's WAIT. */
@@ -405,15 +442,16 @@ final class ReplicatedCluster {
     Duration uptime = Duration.ofSeconds('z' - name.charAt(0)).plusMillis(millis);
     Card card =
         new Card(
-            Cast.run(name),
-            node.replica.name(),
-            true,
-            true,
-            0,
-            "1",
-            uptime,
-            Subject.machine(name),
-            HighWater.NONE);
+                Cast.run(name),
+                node.replica.name(),
+                true,
+                true,
+                0,
+                "1",
+                uptime,
+                Subject.machine(name),
+                HighWater.NONE)
+            .inZone(node.zone);
     Seat seat = new Seat(Cast.node(name).uuid(), Subject.STORE, true);
     Claim claim = new Claim.Following(settings.self());
     Heartbeat beat =

@@ -6,6 +6,7 @@ import dev.koi.core.Transcripts;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
@@ -62,6 +63,20 @@ class ReplicationTest {
     runAll(List.of("a b lag=6", "a b c lag=6", "a b c lag=0", "a b c nosync lag=10"), SEEDS / 2);
   }
 
+  /** Whole zones fail too. Without {@code require}, labels also change at random (SAFETY Z2). */
+  @Test
+  void zonesAndWrongLabelsLoseNoWrite() {
+    runAll(
+        List.of(
+            "a b c d, ab cd",
+            "a b c d, ab cd require",
+            "a b c, ab c",
+            "a b c d sync=2, ab cd",
+            "a b c d e block, abc de",
+            "a b c d e sync=2, abc d e require"),
+        SEEDS / 2);
+  }
+
   private static void runAll(List<String> shapes, int seeds) {
     int promotions = 0;
     for (int seed = 0; seed < seeds; seed++) {
@@ -83,7 +98,13 @@ class ReplicationTest {
           transcript.add(line);
           cluster.play(line.split(" ", -1)).forEach(said -> transcript.add("  " + said));
         };
-    play.accept("nodes " + shape);
+    List<String> parts = List.of(shape.split(", ", -1));
+    play.accept("nodes " + parts.getFirst());
+    boolean zoned = parts.size() > 1;
+    if (zoned) {
+      play.accept("zones " + parts.getLast());
+      cluster.checksZones = shape.endsWith("require");
+    }
     play.accept("+1500");
     List<String> names = List.copyOf(cluster.nodes.keySet());
     List<String> repairs = new ArrayList<>();
@@ -97,7 +118,17 @@ class ReplicationTest {
               ? master.replica.toString()
               : names.get(random.nextInt(names.size()));
       int choice = random.nextInt(20);
-      if (choice < 8) {
+      if (zoned && choice == 0) {
+        List<String> fault = FAULTS.get(random.nextInt(3));
+        for (String other : names) {
+          if (Objects.equals(cluster.nodes.get(other).zone, cluster.nodes.get(node).zone)) {
+            play.accept(other + " " + fault.getFirst());
+            repairs.add(other + " " + fault.getLast());
+          }
+        }
+      } else if (zoned && choice == 15 && !cluster.checksZones) {
+        play.accept(node + " zone " + List.of("ab", "cd", "none").get(random.nextInt(3)));
+      } else if (choice < 8) {
         List<String> fault = FAULTS.get(random.nextInt(random.nextBoolean() ? 3 : FAULTS.size()));
         play.accept(node + " " + fault.getFirst());
         repairs.add(node + " " + fault.getLast());

@@ -30,6 +30,8 @@ class WeakeningsTest {
           sync_replicas 2 | '' | 1 instead of 2
           sync_replicas 0 max_failover_lag 900kB | sync_replicas 0 max_failover_lag 1MB | lose more
           without_standbys block | '' | no standby
+          other_zone require | '' | no other zone
+          '' | other_zone off | another zone
           '' | synchronous false | acknowledge
           backup_time 02:00 | '' | no more scheduled backups
           backup_interval 6h | backup_interval 12h | less often

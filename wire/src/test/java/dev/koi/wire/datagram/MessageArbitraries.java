@@ -32,6 +32,7 @@ import dev.koi.core.message.ServiceState;
 import dev.koi.core.name.Machine;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.name.ZoneName;
 import dev.koi.core.problem.ProblemKind;
 import java.time.Duration;
 import java.util.Comparator;
@@ -184,7 +185,8 @@ final class MessageArbitraries {
             (run, name, elects, priority, version, uptime, machine, highWater) ->
                 new Card(
                     run, name, elects, !elects, priority, version, uptime, machine, highWater,
-                    FeatureLevel.INITIAL, priority % 2 == 0));
+                    FeatureLevel.INITIAL, priority % 2 == 0,
+                    priority % 3 == 0 ? null : new ZoneName(name.text())));
   }
 
   private static Arbitrary<Claim> claims() {

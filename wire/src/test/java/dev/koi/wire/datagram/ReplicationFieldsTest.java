@@ -7,6 +7,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.LagLimit;
+import dev.koi.core.replication.OtherZone;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaFacts;
@@ -38,6 +39,16 @@ class ReplicationFieldsTest {
               new ReplicaReport.Applied(4, Position.ZERO),
               new ReplicaReport.FinalAnswer(Epoch.NONE, Position.ZERO, null, 7));
       assertThat(ReplicationFields.report(ReplicationFields.report(full))).isEqualTo(full);
+    }
+  }
+
+  @Test
+  void theChoiceAboutZonesComesBack() {
+    for (OtherZone choice : OtherZone.values()) {
+      var policy = new ReplicationPolicy(1, true, true, true, null, choice);
+      var report =
+          new ReplicaReport(policy, ReplicaReport.State.IDLE, Epoch.NONE, null, false, null, null);
+      assertThat(ReplicationFields.report(ReplicationFields.report(report))).isEqualTo(report);
     }
   }
 
