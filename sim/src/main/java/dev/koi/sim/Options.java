@@ -58,6 +58,7 @@ record Options(
                          runners: the same, mostly on nodes that are no electors;
                          replicas: clients write to a replicated service; etcd: the store is in etcd;
                          etcd-replicas: both, with restores that remove changes of the replica set;
+                         zones: as replicas, and whole zones lose their power or their network;
                          gateway: two machines with a gateway as their tiebreak;
                          disk: three machines are fenced by SCSI reservation;
                          handovers: daemons hand over to successors that come in time, late or never;

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Clients write while faults strike, at random or in a sequence that is known to be dangerous.
  * After each round, writes must be acknowledged again and every data node must be a member that
- * replicates, unaided.
+ * replicates, unaided. With zones, {@link ZoneFaults} adds rounds and says who must be a member.
  */
 final class ReplicaSeasons implements Play {
 
@@ -28,6 +28,7 @@ final class ReplicaSeasons implements Play {
   private final Chaos chaos;
   private final Chance chance;
   private final SimReplication data;
+  private final @Nullable ZoneFaults zones;
 
   private long calmSince;
   private long pardonDue;
@@ -39,6 +40,7 @@ final class ReplicaSeasons implements Play {
     this.chaos = chaos;
     this.chance = chance;
     data = new SimReplication(scene, stage.nodes(), stage.network(), chance.fork());
+    zones = ZoneFaults.of(scene, stage, data);
   }
 
   @Override
@@ -56,6 +58,10 @@ final class ReplicaSeasons implements Play {
     standbys.remove(master);
     SimReplica one = own.pick(standbys);
     SimReplica other = standbys.get((standbys.indexOf(one) + 1) % standbys.size());
+    if (zones != null && own.once(0.6)) {
+      stage.after(zones.round(master, one, own), this::calm);
+      return;
+    }
     long length =
         switch (own.between(0, 10)) {
           case 0 -> loseBothCopies(master, one, other, own);
@@ -270,7 +276,7 @@ final class ReplicaSeasons implements Play {
               && replica.hasFollowed()
               && replica.streams()
               && data.isComplete(replica);
-      if (replica != master && !(follows && master.counts(replica))) {
+      if (replica != master && !(follows && (zones != null || master.counts(replica)))) {
         return replica.name() + " is no standby";
       }
     }
@@ -279,7 +285,11 @@ final class ReplicaSeasons implements Play {
     ReplicaSet set =
         inspection == null ? null : inspection.agreed().group(GroupName.DEFAULT).replicas();
     boolean whole =
-        set != null && set.members().size() == data.replicas().size() && !set.isChanging();
+        set != null
+            && !set.isChanging()
+            && (zones == null
+                ? set.members().size() == data.replicas().size()
+                : zones.isSettled(master, set));
     return whole ? null : "the replica set is not whole";
   }
 }

@@ -67,7 +67,8 @@ final class Setup {
         "/var/lib/koi",
         "/run/koi",
         null,
-        new Configuration.Guards(shape.guarded(), null, false, leftovers));
+        new Configuration.Guards(shape.guarded(), null, false, leftovers),
+        machine.zone());
   }
 
   /** Where the others are stands in {@link Transport}: of the daemon only koinode reads the list. */

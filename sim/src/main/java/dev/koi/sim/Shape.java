@@ -3,6 +3,8 @@ package dev.koi.sim;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.message.Action;
+import dev.koi.core.name.ZoneName;
+import dev.koi.core.replication.OtherZone;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -84,7 +86,14 @@ record Shape(
    *
    * @param drift of its clock, in parts per million
    */
-  record Machine(String name, boolean elector, boolean runner, int priority, int drift) {}
+  record Machine(
+      String name, boolean elector, boolean runner, int priority, int drift, @Nullable ZoneName zone) {
+
+    /** Without a zone. */
+    Machine(String name, boolean elector, boolean runner, int priority, int drift) {
+      this(name, elector, runner, priority, drift, null);
+    }
+  }
 
   /**
    * A service that every runner has.
@@ -121,7 +130,13 @@ record Shape(
    * @param timelines whether a position begins with the epoch of the last write
    */
   record Replication(
-      int syncReplicas, boolean blocks, boolean syncScript, boolean timelines, boolean prepares) {
+      int syncReplicas, boolean blocks, boolean syncScript, boolean timelines, boolean prepares,
+      OtherZone otherZone) {
+
+    /** With the default for zones. */
+    Replication(int syncReplicas, boolean blocks, boolean syncScript, boolean timelines, boolean prepares) {
+      this(syncReplicas, blocks, syncScript, timelines, prepares, OtherZone.PREFER);
+    }
 
     /** Of a service without the script {@code prepare}. */
     Replication(int syncReplicas, boolean blocks, boolean syncScript, boolean timelines) {
@@ -165,6 +180,8 @@ record Shape(
     RUNNERS,
     /** Clients write to a replicated service, whose replicas lag, diverge and lose their data. */
     REPLICAS,
+    /** The same in several zones, which lose their power or their network as a whole. */
+    ZONES,
     /** The store is in etcd, which fails, fills up and is restored from old snapshots. */
     ETCD,
     /** Two machines without a store, and a gateway as their tiebreak. */
@@ -207,6 +224,7 @@ record Shape(
       case GROUPS -> groups(chance);
       case RUNNERS -> runners(chance);
       case REPLICAS -> ReplicaShape.draw(chance);
+      case ZONES -> ReplicaShape.drawZones(chance);
       case ETCD -> EtcdPlay.shape(chance);
       case ETCD_REPLICAS -> EtcdReplicaPlay.shape(chance);
       case GATEWAY -> GatewayPlay.shape(chance);

@@ -81,7 +81,8 @@ final class SimService {
                 .withDefaultTimeout("promote", Duration.ofMinutes(2))
             : ServiceOptions.DEFAULT;
     return options.withReplication(
-        new ServiceOptions.Replicated(replication.syncReplicas(), replication.blocks(), scripts));
+        new ServiceOptions.Replicated(replication.syncReplicas(), replication.blocks(), scripts)
+            .with(replication.otherZone()));
   }
 
   boolean isStarted() {

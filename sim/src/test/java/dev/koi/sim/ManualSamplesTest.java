@@ -12,11 +12,13 @@ import dev.koi.cli.render.StatusText;
 import dev.koi.cli.render.WhyText;
 import dev.koi.config.doctor.DelayAnalysis;
 import dev.koi.core.lease.Profile;
+import dev.koi.core.replication.OtherZone;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DelaysView;
 import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.SimulationView;
+import dev.koi.wire.api.Verdict;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -87,9 +89,25 @@ class ManualSamplesTest {
     return output.replaceAll("[\\d.]+ m?s\\b|\\d\\d:[\\d:.]+", "TIME").replaceAll("\\s+", " ");
   }
 
+  /** Two nodes in each of two zones, and a witness. The master a also leads. */
+  private Map<String, String> ofZones() {
+    ZoneCluster zones = new ZoneCluster(ZoneCluster.replication(1, true, OtherZone.PREFER));
+    zones.await(Verdict.OK);
+    zones.cluster.order(Request.about(Command.MEMBER_TRANSFER, "a"));
+    zones.moveTo("a");
+    return Map.of(
+        "status with zones",
+        StatusText.render(zones.await(Verdict.OK), look(zones.cluster)),
+        "simulate all with zones",
+        LossesText.render(
+            requireNonNull(zones.cluster.ask(LossForecastTest.ALL).simulate()),
+            look(zones.cluster)));
+  }
+
   /** The master b is lost and returns; c is drained for a while; then b and c are lost. */
   private Map<String, String> outputs() {
     Map<String, String> outputs = new TreeMap<>();
+    outputs.putAll(ofZones());
     cluster.settle();
     cluster.order(Request.about(Command.MEMBER_TRANSFER, "a"));
     cluster.move("default", "b");
@@ -181,6 +199,10 @@ class ManualSamplesTest {
   }
 
   private Look look() {
+    return look(cluster);
+  }
+
+  private static Look look(GroupCluster cluster) {
     Instant now = Instant.parse("2026-01-01T00:00:00Z").plusNanos(cluster.world.timeline.now());
     return new Look(now, 80, false, false);
   }
