@@ -25,6 +25,7 @@ _koi_value() {
     --if-master) echo 'groups' ;;
     --keyfile) echo 'files' ;;
     --kill) echo 'nodes' ;;
+    --kill-zone) echo 'nothing' ;;
     --last-resort) echo 'words none reboot' ;;
     --loopback) echo 'nothing' ;;
     --move) echo 'nothing' ;;
@@ -53,6 +54,7 @@ _koi_value() {
     --ttl) echo 'nothing' ;;
     --wait) echo 'nothing' ;;
     --without) echo 'nothing' ;;
+    --zone) echo 'nothing' ;;
     -H) echo 'nothing' ;;
     -f) echo 'files' ;;
     -n) echo 'nothing' ;;
@@ -155,7 +157,7 @@ _koi_groups() {
 }
 
 _koi_keys() {
-  echo 'node.name node.elector node.runner node.port node.priority node.maintenance node.loglevel node.logfile node.state_dir node.run_dir node.guard node.last_resort node.increment_port node.reuse_address node.force_restart node.cluster_scripts cluster.id cluster.transport cluster.quorum cluster.password cluster.keyfile cluster.electors cluster.tiebreak service.folder service.workingdir service.start_timeout service.stop_timeout service.status_timeout service.promote_timeout service.demote_timeout service.failed_timeout service.auto_recover service.auto_recover_wait_factor time.profile time.heartbeat_interval time.cluster_update_interval time.renew_interval time.lease_soft time.lease_hard time.guard_budget time.election_timeout time.status_interval time.elector_startup_tolerance time.initial_promotion_delay time.auto_recover_time time.failcount_reset time.failure_promotion_timeout time.state_update_interval time.elector_tick_interval time.runner_tick_interval time.elector_lost_time time.elector_gone_time time.quorum_demote_time time.mainloop_sleep_time time.master_dead_time store.backend store.snapshot_period store.endpoints store.prefix store.tls_ca store.tls_cert store.tls_key store.user store.password_file store.leader_ttl store.etcd_election_timeout group.default.folder group.default.type group.default.profile group.default.runners group.default.prefer group.default.failback group.default.role package.folder group.default.class group.default.leftovers watchdog.device watchdog.timeout fence.command fence.timeout fence.delay fence.monitor_interval api.listen api.tls_cert api.tls_key api.token_file api.hosts notify.folder notify.webhooks notify.webhook notify.alertmanager notify.slack notify.cluster_name notify.events notify.own_events_only notify.timeout'
+  echo 'node.name node.zone node.elector node.runner node.port node.priority node.maintenance node.loglevel node.logfile node.state_dir node.run_dir node.guard node.last_resort node.increment_port node.reuse_address node.force_restart node.cluster_scripts cluster.id cluster.transport cluster.quorum cluster.password cluster.keyfile cluster.electors cluster.tiebreak service.folder service.workingdir service.start_timeout service.stop_timeout service.status_timeout service.promote_timeout service.demote_timeout service.failed_timeout service.auto_recover service.auto_recover_wait_factor time.profile time.heartbeat_interval time.cluster_update_interval time.renew_interval time.lease_soft time.lease_hard time.guard_budget time.election_timeout time.status_interval time.elector_startup_tolerance time.initial_promotion_delay time.auto_recover_time time.failcount_reset time.failure_promotion_timeout time.state_update_interval time.elector_tick_interval time.runner_tick_interval time.elector_lost_time time.elector_gone_time time.quorum_demote_time time.mainloop_sleep_time time.master_dead_time store.backend store.snapshot_period store.endpoints store.prefix store.tls_ca store.tls_cert store.tls_key store.user store.password_file store.leader_ttl store.etcd_election_timeout group.default.folder group.default.type group.default.profile group.default.runners group.default.prefer group.default.prefer_zone group.default.failback group.default.role package.folder group.default.class group.default.leftovers watchdog.device watchdog.timeout fence.command fence.timeout fence.delay fence.monitor_interval api.listen api.tls_cert api.tls_key api.token_file api.hosts notify.folder notify.webhooks notify.webhook notify.alertmanager notify.slack notify.cluster_name notify.events notify.own_events_only notify.timeout'
 }
 
 _koi_options() {
@@ -168,7 +170,7 @@ _koi_options() {
     'koi events') echo '-c --color -d --debug --file -f --follow --force --group -h --help -H --host --id -n -C --no-color -o --output -p --port --secret --since -t --timeout --yes' ;;
     'koi why') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi failovers') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
-    'koi simulate') echo '--all --check -c --color -d --debug --drain -f --file --force --group -h --help -H --host --id --kill --maintenance --move -C --no-color --node -o --output -p --port --secret -t --timeout --wait -w --watch --yes' ;;
+    'koi simulate') echo '--all --check -c --color -d --debug --drain -f --file --force --group -h --help -H --host --id --kill --kill-zone --maintenance --move -C --no-color --node -o --output -p --port --secret -t --timeout --wait -w --watch --yes' ;;
     'koi group') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi group list') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
     'koi group show') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout -w --watch --yes' ;;
@@ -195,8 +197,8 @@ _koi_options() {
     'koi start') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi stop') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi recover') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi drain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
-    'koi undrain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
+    'koi drain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes --zone' ;;
+    'koi undrain') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes --zone' ;;
     'koi maintenance') echo '-c --color -d --debug -f --file --for --force --group -h --help -H --host --id -C --no-color --no-wait --node -o --output -p --port --reason --secret -t --timeout --yes' ;;
     'koi reconfigure') echo '-c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --secret -t --timeout --yes' ;;
     'koi confirm-dead') echo '-c --color -d --debug -f --file --force --group -h --help -H --host --id -C --no-color --no-wait -o --output -p --port --reason --secret -t --timeout --yes' ;;
@@ -236,11 +238,11 @@ _koi_options() {
     'koi restore') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --overwrite --yes' ;;
     'koi force-new-cluster') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --yes' ;;
     'koi rejoin') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --yes' ;;
-    'koi init') echo '--address --cluster-id -c --color -d --debug --electors --etcd --etcd-prefix -f --file --folder --force -h --help --if-missing --keyfile --last-resort --loopback --name -C --no-color --no-elector --no-runner --no-store -o --output --password --port --profile --tiebreak' ;;
-    'koi join') echo '--address -c --color -d --debug -f --file --folder --force -h --help --if-missing --name -C --no-color --no-elector -o --output --port --replace --timeout --no-runner --witness' ;;
+    'koi init') echo '--address --cluster-id -c --color -d --debug --electors --etcd --etcd-prefix -f --file --folder --force -h --help --if-missing --keyfile --last-resort --loopback --name -C --no-color --no-elector --no-runner --no-store -o --output --password --port --profile --tiebreak --zone' ;;
+    'koi join') echo '--address -c --color -d --debug -f --file --folder --force -h --help --if-missing --name -C --no-color --no-elector -o --output --port --replace --timeout --no-runner --witness --zone' ;;
     'koi join-token') echo '--address -c --color -d --debug -f --file -h --help -C --no-color -o --output --ttl' ;;
     'koi witness') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi witness add') echo '--address -c --color -d --debug -f --file --folder -h --help --name -C --no-color -o --output --port --replace --timeout' ;;
+    'koi witness add') echo '--address -c --color -d --debug -f --file --folder -h --help --name -C --no-color -o --output --port --replace --timeout --zone' ;;
     'koi witness list') echo '-c --color -d --debug -f --file --folder -h --help -C --no-color -o --output' ;;
     'koi witness status') echo '-c --color -d --debug -f --file --folder -h --help -C --no-color -o --output' ;;
     'koi witness remove') echo '-c --color -d --debug -f --file --folder --force -h --help -C --no-color -o --output --yes' ;;
