@@ -42,6 +42,7 @@ class RoutedSite(DatabaseSite):
     layout: Mapping[str, int] | None = None
 
     def connect_machines(self, names: Sequence[str]) -> None:
+        assert self.network is not None
         self.subnets = RoutedSubnets(self.network)
         layout = self.layout or {name: number for number, name in enumerate(names, 1)}
         for who, subnet in {"client": 9, **layout}.items():
