@@ -75,7 +75,6 @@ class ProbesTest(WebCase):
 
     def test_master_that_its_peers_cannot_use_is_degraded_and_moves_only_if_asked(self) -> None:
         master = self.begin_with(self.definition("probe_interval 1s"))
-        self.assertEqual([], self.report())
         self.begin_drill("--node", self.site.others(master)[0].name)
         self.await_end()
         self.assertIn(master, self.proven())

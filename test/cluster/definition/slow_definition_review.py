@@ -51,6 +51,10 @@ class ReviewTest(DefinitionCase):
         renamed = group.replace("web", "shop").replace("RUNNERS", "c")
         self.assertRegex(self.warnings(renamed), "on c: caution: .*already in use")
 
+    def test_the_report_of_drills_is_empty_before_the_first(self):
+        self.begin_with(witness())
+        self.assertIn("No drill has run", self.obeyed(self.site["a"], "drill", "report"))
+
     def test_a_dry_run_names_a_missing_watchdog(self):
         self.begin_with(witness())
         said = self.warnings("group default { class watchdog }\nwatchdog { device /run/koi/none }\n")

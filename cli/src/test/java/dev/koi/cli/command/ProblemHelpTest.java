@@ -12,7 +12,8 @@ class ProblemHelpTest {
     String text =
         """
         WRITES_BLOCKED (critical)
-        Too few standbys follow the master, so writes wait. Redis leaves them unconfirmed.
+        Too few standbys follow the master, so writes wait. Redis leaves them
+        unconfirmed.
           next: Bring a standby back, or wait until it has caught up.
         """;
     assertThat(Run.koi("help", "WRITES_BLOCKED")).isEqualTo(new Run(0, text, ""));
