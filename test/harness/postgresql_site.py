@@ -35,6 +35,7 @@ class DatabaseSite(Site):
 
     def __init__(self, names, witnesses):
         self.writer = None
+        self.zones = {}  # the label of each machine, if it has one
         super().__init__(names)
         self.data_nodes = [name for name in names if name not in witnesses]
         self.connect_machines(names)
@@ -64,17 +65,29 @@ class DatabaseSite(Site):
     def install(self, times, services=True):
         """Four commands on each node; starting koinode stands for `systemctl enable --now`."""
         first, *others = self.machines
-        tokens = re.findall(r"koi join (koi1-\S+)", self.execute(first, "koi", "init", *CONF))
-        for name, token in zip((first, *others), (None, *tokens), strict=True):
-            if token is not None:
+        said = self.execute(first, "koi", "init", *self.zone(first), *CONF)
+        tokens = re.findall(r"koi join (koi1-\S+)", said)
+        for name in (first, *others):
+            if name != first:
+                tokens = tokens or re.findall(r"koi1-\S+", self.execute(first, "koi", "join-token", *CONF))
                 role = () if name in self.data_nodes else ("--witness",)
-                self.execute(name, "koi", "join", token, *role, *CONF)
+                self.execute(name, "koi", "join", tokens.pop(0), *role, *self.zone(name), *CONF)
             conf = self[name].conf
             conf.write_text(re.sub(r"(?ms)^time \{.*?\}\n", "", conf.read_text()) + times)
             if services and name in self.data_nodes:
                 self.execute(name, "koi", "service", "add", self.template)
                 self.execute(name, "koi", "service", "add", "vip", f"{VIP}/24")
             self[name].start()
+
+    def zone(self, name):
+        return ("--zone", self.zones[name]) if name in self.zones else ()
+
+    def synchronous_standbys(self, master):
+        """The other data nodes, without those of the master's zone."""
+        return [name for name in self.data_nodes if name != master and name not in self.zone_of(master)]
+
+    def zone_of(self, name):
+        return [other for other, zone in self.zones.items() if zone == self.zones[name]]
 
     def start_writer(self, **options):
         self.writer = self.new_writer(**options)
@@ -100,11 +113,11 @@ class DatabaseSite(Site):
         return demo.await_that(ask, PATIENCE, "the master answers", 0.2)[0]
 
     def replicating(self):
-        """The master, once all is well and each other data node is one of its synchronous standbys."""
+        """The master, once all is well and its synchronous standbys acknowledge."""
         master = self.settled(late=True)
         if master is None or len(self.running()) < len(self.machines):
             return None
-        return master if self.acknowledging(master) == len(self.data_nodes) - 1 else None
+        return master if self.acknowledging(master) == len(self.synchronous_standbys(master)) else None
 
     def await_replicating(self):
         return demo.await_that(self.replicating, PATIENCE, "every node is master or standby", 0.3)
