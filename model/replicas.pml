@@ -1,4 +1,5 @@
-/* Replicated data (D1 to D4, D6, D11): one group, its replica set, and the data of each node. replicas.md comes first.
+/* Replicated data (D1 to D4, D6, D11): one group, its replica set, and the data of each node. replicas.md
+ * comes first.
  * Elections and leases are left to lease.pml: a commit is one step here, and an epoch may end at any time. */
 #ifndef NODES
 #define NODES 3
@@ -11,7 +12,8 @@
 #endif
 #define NONE 255
 
-/* A set of nodes is a bit mask. So is a log: entry n is bit n, entry 0 is the initial data, and no number is used twice. */
+/* A set of nodes is a bit mask. So is a log: entry n is bit n, entry 0 is the initial data, and no number is
+ * used twice. */
 #define BIT(n) (1 << (n))
 #define ALL (BIT(NODES) - 1)
 #define HAS(set, n) (((set) >> (n)) & 1)
@@ -44,7 +46,8 @@ byte limit[NODES];              /* ReplicaSet.limit of the node's lineage: NONE 
 
 /* The master. */
 bit begun; bit acting;          /* its promotion has begun; it takes writes */
-byte accepts; byte waitsFor;    /* the weakest assignment that may be in force: all names, and the lowest count */
+/* the weakest assignment that may be in force: all names, and the lowest count */
+byte accepts; byte waitsFor;
 byte applied;                   /* the position that it read after applying the committed assignment, or 0 */
 bit appliedSent;                /* a report has said so */
 
@@ -55,7 +58,8 @@ byte answered;                  /* those that have answered for the latest epoch
 
 /* What a leader may have heard. */
 byte answer[NODES];             /* the final position, or NONE */
-byte reported[NODES];           /* the highest position at which the node was a usable standby in this epoch */
+/* the highest position at which the node was a usable standby in this epoch */
+byte reported[NODES];
 
 byte appended;
 byte acknowledged;              /* the entries that must never be lost */
@@ -100,7 +104,8 @@ bit covered;                    /* k = 0 has been committed for this lapse */
 /* Choices within one step, 0 between steps. */
 byte node; byte nextNamed; byte nextCount; byte choice;
 /* Values within one d_step. */
-hidden byte i; hidden byte part; hidden byte usable; hidden byte highest; hidden byte lowest; hidden byte threshold;
+hidden byte i; hidden byte part; hidden byte usable; hidden byte highest; hidden byte lowest;
+hidden byte threshold;
 
 #define FOLLOWING(x) (HAS(streaming, x) && limit[x] == NONE)
 #define USABLE(x) (FOLLOWING(x) && !WIPED(x))
@@ -125,7 +130,8 @@ hidden byte i; hidden byte part; hidden byte usable; hidden byte highest; hidden
 #define THEN FAILOVER
 #endif
 bit reached;
-#define SAW(event, condition) assert(!(reached && event == THEN && (condition))); reached = reached || (event == REACH && (condition))
+#define SAW(event, condition) assert(!(reached && event == THEN && (condition))); \
+  reached = reached || (event == REACH && (condition))
 #else
 #define SAW(event, condition) skip
 #endif
@@ -147,7 +153,8 @@ inline update() {
   :: else
   fi;
 #if !defined(CRASH) && !defined(REACH)
-  start = (limit[master] == NONE -> 0 : start);   /* the master is at or above it from now on, or below its mark */
+  /* the master is at or above it from now on, or below its mark */
+  start = (limit[master] == NONE -> 0 : start);
 #endif
 #ifdef LAPSE
   acknowledged = acknowledged | (D6_COVERED -> exposed : 0);
@@ -155,7 +162,8 @@ inline update() {
   for (i : 0 .. NODES - 1) {
     if
     :: held && D4_USABLE(i) -> reported[i] = MAX(reported[i], POSITION(log[i]))
-    :: else -> reported[i] = (reported[i] < (applied != 0 -> applied : POSITION(log[master])) -> 0 : reported[i])
+    :: else -> reported[i] = (reported[i] < (applied != 0 -> applied : POSITION(log[master])) ->
+        0 : reported[i])
     fi;
 #ifdef LOSS
     mark[i] = (lost[i] -> NONE : mark[i])   /* it is set anew before it is read again */
@@ -171,7 +179,8 @@ inline forgetAnswers(condition) {
   skip
 }
 
-/* What SetChanges.assigned and SetChanges.granted have in common. The master may use the assignment from now on. */
+/* What SetChanges.assigned and SetChanges.granted have in common. The master may use the assignment from now
+ * on. */
 inline assign() {
   named = nextNamed; count = nextCount; nextNamed = 0; nextCount = 0;
   k = D4_K;
@@ -182,7 +191,8 @@ inline assign() {
 #endif
 }
 
-/* Survey.next. The threshold is the lowest answer that has a quorum at or below it, or else that of the last master. */
+/* Survey.next. The threshold is the lowest answer that has a quorum at or below it, or else that of the last
+ * master. */
 #define AT_MOST(x, position) (HAS(D2_COUNTED, x) && answer[x] <= position)
 inline survey() {
   usable = 0; highest = 0; lowest = NONE; threshold = NONE;
@@ -198,7 +208,8 @@ inline survey() {
   :: else -> REMOVE(usable, master)
   fi;
   for (i : 0 .. NODES - 1) {
-    if :: HAS(D2_COUNTED, i) && SUM(AT_MOST, answer[i]) >= D2_QUORUM -> lowest = MIN(lowest, answer[i]) :: else fi
+    if :: HAS(D2_COUNTED, i) && SUM(AT_MOST, answer[i]) >= D2_QUORUM ->
+      lowest = MIN(lowest, answer[i]) :: else fi
   }
   threshold = (lowest != NONE -> lowest : threshold)
 }
@@ -220,7 +231,8 @@ inline pickStandbys(set, x) {
 #include "zones.pml"
 #endif
 
-/* The next assignment of master x. With a sync script it is any at all, which covers every reason to choose one. */
+/* The next assignment of master x. With a sync script it is any at all, which covers every reason to choose
+ * one. */
 inline choose(x) {
   pickStandbys(nextNamed, x);
 #ifdef NO_SYNC
@@ -233,7 +245,8 @@ inline choose(x) {
 }
 
 /* Whether standby y has confirmed, or may yet confirm, a write of the last master that x lacks. */
-#define MAY_CONFIRM(y, x) (HAS((accepts | named) & (streaming | ~answered), y) || (HAS(accepts, y) && !WITHIN(log[y] & log[master], log[x])))
+#define MAY_CONFIRM(y, x) (HAS((accepts | named) & (streaming | ~answered), y) || (HAS(accepts, y) && \
+  !WITHIN(log[y] & log[master], log[x])))
 
 inline grant(x) {
   /* First invariant: the new master has every acknowledged write. */
@@ -247,7 +260,8 @@ inline grant(x) {
   SAW(ZONE_FAILOVER, WITHIN(answered, REMOTE(master)) && acknowledged > 1);
 #endif
   SAW(LAST_MASTER_ALONE, answered == BIT(master) && SIZE(members) - k > 1 && acknowledged > 1);
-  SAW(PROMOTION_INTERRUPTED, begun && !promoted && x != master && answer[master] != NONE && answer[master] > start);
+  SAW(PROMOTION_INTERRUPTED, begun && !promoted && x != master && answer[master] != NONE &&
+    answer[master] > start);
 #ifdef CRASH
   SAW(BOUND_OUTRANKED, bound[master] != 0 && answer[master] < answer[x]);
 #endif
@@ -266,7 +280,8 @@ inline grant(x) {
   forgetAnswers(D1_FORGET_AT_GRANT)
 }
 
-/* `follow` begins: the node keeps these entries, which the master has too. It acknowledges before `follow` has ended. */
+/* `follow` begins: the node keeps these entries, which the master has too. It acknowledges before `follow`
+ * has ended. */
 #define MAY_FOLLOW(x) (x != master && promoted && acting && D1_MAY_FOLLOW(x) && D4_MAY_FOLLOW(x))
 inline follow(x, kept) {
   SAW(REWINDS, !WITHIN(log[x], log[master]));
@@ -318,7 +333,8 @@ inline nodeStep(x) {
 #ifdef LOSS
   /* It saves its high-water mark. */
   :: d_step { mark[x] < POSITION(log[x]) -> mark[x] = POSITION(log[x]) }
-  /* It loses all its data or the end of it, and its service starts again. On a master, that ends the epoch. */
+  /* It loses all its data or the end of it, and its service starts again. On a master, that ends the
+   * epoch. */
   :: { log[x] != 0 && MAY_LOSE(x) && !(x == master && held && begun) -> select(choice : 0 .. ENTRIES); skip;
       d_step {
         part = FIRST(choice, log[x]); choice = 0;
@@ -374,21 +390,25 @@ inline masterStep() {
   :: { !held && promotedAt != 0 && !HAS(answered, master) -> select(choice : 1 .. ENTRIES); skip;
       d_step {
         part = FIRST(choice + 1, log[master]); choice = 0;
-        if :: POSITION(part) >= promotedAt -> bound[master] = D3_BOUND(part); promotedAt = 0; stop() :: else fi } }
+        if :: POSITION(part) >= promotedAt -> bound[master] = D3_BOUND(part); promotedAt = 0;
+          stop() :: else fi } }
 #endif
 #ifdef LAPSE
-  /* Commits cease to wait. The driver records that, repairs it, and reports it until the standbys have those commits. */
+  /* Commits cease to wait. The driver records that, repairs it, and reports it until the standbys have those
+   * commits. */
   :: d_step { acting && lapse < REPAIRED -> lapse++ }
   :: d_step { acting && lapse == REPAIRED && D6_CONFIRMED -> lapse = OVER }
   /* A report reaches the leader. */
-  :: d_step { held && acting -> alarm = UNPROTECTED; appliedSent = appliedSent || (applied != 0 && !UNPROTECTED) }
+  :: d_step { held && acting -> alarm = UNPROTECTED;
+      appliedSent = appliedSent || (applied != 0 && !UNPROTECTED) }
 #endif
   fi
 }
 
 /* SetChanges.next. The leader may have heard of fewer standbys than have caught up. */
 #define CAUGHT_UP(x, unused) (HAS(named, x) && D4_CAUGHT_UP(x))
-#define PROVEN(n) (held && promoted && appliedSent && D6_PROTECTED && n >= k && n <= count && n <= SUM(CAUGHT_UP, 0))
+#define PROVEN(n) (held && promoted && appliedSent && D6_PROTECTED && n >= k && n <= count && \
+  n <= SUM(CAUGHT_UP, 0))
 inline settle(n) {
   SAW(SHRINKS, n > 0 && !WITHIN(members, named | BIT(master)) && acknowledged > 1);
   SAW(K_RISES, n > k && acknowledged > 1);
@@ -399,7 +419,8 @@ inline leaderStep() {
   if
   :: d_step { held && begun && !promoted -> promoted = 1; forgetAnswers(D11_FORGET_AT_PROMOTION) }
   :: { held && promoted -> choose(master);
-      d_step { SAW(GROWS, k > 0 && !WITHIN(nextNamed, members) && acknowledged > 1); assign(); members = D4_MEMBERS } }
+      d_step { SAW(GROWS, k > 0 && !WITHIN(nextNamed, members) && acknowledged > 1); assign();
+        members = D4_MEMBERS } }
   :: d_step { PROVEN(0) -> settle(0) }
   :: d_step { PROVEN(1) -> settle(1) }
   :: d_step { PROVEN(2) -> settle(2) }
@@ -412,7 +433,8 @@ inline leaderStep() {
   :: d_step { held && alarm -> alarm = 0 }
 #endif
 #ifdef MUT_CHANGE_OF_AN_EARLIER_EPOCH
-  :: d_step { held && lateMembers != 0 -> members = lateMembers | BIT(master); k = lateK; lateMembers = 0; lateK = 0 }
+  :: d_step { held && lateMembers != 0 -> members = lateMembers | BIT(master); k = lateK; lateMembers = 0;
+      lateK = 0 }
 #endif
   /* The epoch ends, also before or during the promotion (D11). What no later step reads is cleared. */
   :: d_step { held ->
@@ -432,13 +454,15 @@ inline leaderStep() {
   fi
 }
 
-/* No step depends on a node's number, so states that differ only in those are stored once. UNSORTED keeps the numbers. */
+/* No step depends on a node's number, so states that differ only in those are stored once. UNSORTED keeps
+ * the numbers. */
 hidden int key[NODES]; hidden int spare;
 #define SWAP(array) spare = array[i]; array[i] = array[i - 1]; array[i - 1] = spare
 #define SWAP_BITS(set) set = (HAS(set, i) == HAS(set, i - 1) -> set : set ^ (3 << (i - 1)))
 inline sortNodes() {
   for (i : 0 .. NODES - 1) {
-    key[i] = log[i] + 64 * limit[i] + (HAS(members, i) << 14) + (HAS(named, i) << 15) + (HAS(accepts, i) << 16) +
+    key[i] = log[i] + 64 * limit[i] + (HAS(members, i) << 14) + (HAS(named, i) << 15) +
+      (HAS(accepts, i) << 16) +
       (HAS(streaming, i) << 17) + (HAS(answered, i) << 18) + ((i == master) << 30);
 #ifdef LOSS
     key[i] = key[i] + ((mark[i] & 127) << 19) + (lost[i] << 26)

@@ -1,7 +1,8 @@
 /* Zones (Z1 to Z4), as a part of replicas.pml. replicas.md comes first.
  *
- * Labels only choose the assignment (Z2). Wrong and changing labels can choose any, so without OTHER_ZONE the leader's
- * choice stays free. With OTHER_ZONE, two nodes are in each of two zones, their labels are right, and Z1 and Z4 choose. */
+ * Labels only choose the assignment (Z2). Wrong and changing labels can choose any, so without OTHER_ZONE
+ * the leader's choice stays free. With OTHER_ZONE, two nodes are in each of two zones, their labels are
+ * right, and Z1 and Z4 choose. */
 #define PREFER 1
 #define REQUIRE 2
 
@@ -43,18 +44,21 @@ inline chooseByZone(x) {
 #endif
 
 #ifdef MUT_LABELS_PROVE_A_GRANT
-/* The highest answer is taken to suffice once two members with another label than the master's have answered. */
+/* The highest answer is taken to suffice once two members with another label than the master's have
+ * answered. */
 inline proveByLabels(x) {
   pickStandbys(nextNamed, master);
   d_step {
     survey();
-    choice = choice || (k > 0 && SIZE(nextNamed) == 2 && WITHIN(nextNamed, usable & members) && HAS(usable, x) && answer[x] == highest);
+    choice = choice || (k > 0 && SIZE(nextNamed) == 2 && WITHIN(nextNamed, usable & members) &&
+      HAS(usable, x) && answer[x] == highest);
     nextNamed = 0
   }
 }
 #endif
 
-/* Z3: outside the master's zone, all but k members are usable standbys and candidates. So at most k are inside it. */
+/* Z3: outside the master's zone, all but k members are usable standbys and candidates. So at most k are
+ * inside it. */
 #ifdef MUT_Z3_READS_THE_ASSIGNMENT
 #define Z3_NEEDED (SIZE(named) + 1 - k)
 #elif defined(MUT_Z3_READS_THE_COUNT)
@@ -88,7 +92,8 @@ inline checkZones() {
       assert(part == 1 || HOLDERS(part) < waitsFor || SUM(HAS_COPY, part) > 0)
     }
 #endif
-    /* Z3: for each zone that the master could be in, and each set of candidates, the other nodes' answers allow a grant. */
+    /* Z3: for each zone that the master could be in, and each set of candidates, the other nodes' answers
+     * allow a grant. */
     for (outside : 1 .. ALL) {
       standbys = SUM(IS_STANDBY, outside & members);
       if

@@ -12,8 +12,9 @@ class ForeignCommandsTest {
 
   @Test
   void everySuggestionIsInTheGeneratedReferenceAndEveryWordHasOne() throws IOException {
-    String reference = 
-        Files.readString(Path.of("../docs/reference/commands.md")).replace("drain [NODE]", "drain NODE");
+    String reference =
+        Files.readString(Path.of("../docs/reference/commands.md"))
+            .replace("drain [NODE]", "drain NODE");
     assertThat(ForeignCommands.WORDS.keySet()).allMatch(ours -> reference.contains("koi " + ours));
     assertThat(ForeignCommands.WORDS.values().stream().flatMap(List::stream))
         .doesNotHaveDuplicates();
