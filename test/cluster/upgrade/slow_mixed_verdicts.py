@@ -14,7 +14,10 @@ service app {
   environment { KEEP_ASIDE 2 }
   file motd { text hello }
   script status { text "#!/bin/sh\n[ ! -e /run/koi/says ] || cat /run/koi/says\n" }
-  script probe { text "#!/bin/sh\n[ $KOI_PROBE != use ] || [ ! -e /run/koi/no-$KOI_PROBE_ADDRESS ]\n" }
+  script probe {
+    text "#!/bin/sh\n[ $KOI_PROBE = use ] || exit 0\n" \
+         "[ ! -e /run/koi/no-$KOI_PROBE_ADDRESS ] && : >/run/koi/used-$KOI_PROBE_ADDRESS\n"
+  }
 }
 service gate {
   status_interval 500ms
@@ -142,6 +145,9 @@ class MixedVerdictsTest(DefinitionCase):
             self.order("promote", node=MASTER)
             self.assert_verdict("OK")
             self.lead(leader)
+            for node in (OLD, NEW):  # A node votes only if its probe has worked before.
+                used = self.write(node, "used-10.9.0.3", "not yet")
+                self.eventually(lambda used=used: not used.read_text(), f"{node} has used the master")
             blocked = [self.write(node, "no-10.9.0.3") for node in (OLD, NEW)]
             self.eventually(lambda: self.site.settled() in (OLD, NEW), f"{leader} moves the group", 120)
             for file in blocked:
