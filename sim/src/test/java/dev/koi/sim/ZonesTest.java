@@ -98,6 +98,21 @@ class ZonesTest {
     new ZoneCluster(replication(2, false, OtherZone.PREFER)).await(Verdict.OK);
   }
 
+  /** SAFETY Z3: without a {@code sync} script, a drained standby still acknowledges. */
+  @Test
+  void aRemoteMemberThatCannotTakeOverIsNamed() {
+    ZoneCluster zones = withMasterA(replication(2, false, OtherZone.PREFER));
+    zones.cluster.order(Request.about(Command.DRAIN, "d"));
+    zones.cluster.settle();
+    assertThat(zones.cluster.status().verdict()).isEqualTo(Verdict.DEGRADED);
+    assertThat(zones.cluster.problems())
+        .contains(
+            "After the loss of zone east, the last writes to default may be only on d, which cannot"
+                + " take over");
+    zones.cluster.order(Request.about(Command.UNDRAIN, "d"));
+    zones.await(Verdict.OK);
+  }
+
   @Test
   void aMissingLabelAndTheVotersOfOneZoneAreNamed() {
     ZoneCluster zones = new ZoneCluster("east east west west -", DEFAULT, UnaryOperator.identity());

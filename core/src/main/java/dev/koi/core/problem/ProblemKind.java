@@ -36,7 +36,8 @@ public enum ProblemKind {
       "Do not stop the master. `koi why GROUP` names the obstacle."),
   NO_STANDBY_IN_OTHER_ZONE(
       WARNING,
-      "No node outside the master's zone could take the group over.",
+      "No node outside the master's zone could take the group over, or one that could not may be"
+          + " the only one there with the last writes.",
       "Bring a node in another zone back, undrain it, or add one. If the group is meant for one"
           + " zone, list only nodes of that zone in its `runners`."),
   DEMOTION_UNCONFIRMED(

@@ -129,6 +129,10 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
     record NoStandbyOutside(ZoneName zone, GroupName group, List<NodeName> standbys)
         implements Cause {}
 
+    /** These members outside the master's zone may alone hold a write, and are no candidates. */
+    record MembersOutsideUnfit(ZoneName zone, GroupName group, List<NodeName> members)
+        implements Cause {}
+
     /**
      * The master's zone may have the only copies of an acknowledged write.
      *

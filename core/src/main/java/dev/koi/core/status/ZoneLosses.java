@@ -14,6 +14,7 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.replication.OtherZone;
+import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.ReplicationPolicy;
@@ -99,10 +100,44 @@ final class ZoneLosses {
     }
     Forecast forecast = Forecast.ofLossWithoutLag(at, lost);
     for (GroupName group : groups) {
-      if (forecast.outcomes().get(group) instanceof Forecast.Vacant(Obstacle obstacle)
+      Forecast.Outcome outcome = forecast.outcomes().get(group);
+      if (outcome instanceof Forecast.Granted) {
+        findUnfitMembers(zone, group);
+      } else if (outcome instanceof Forecast.Vacant(Obstacle obstacle)
           && !(obstacle instanceof Obstacle.NoQuorum)) {
         explain(zone, group, obstacle);
       }
+    }
+  }
+
+  /**
+   * The forecast gives every standby the last write. In fact a member that is no candidate may
+   * alone have it, unless the candidates suffice for D2.
+   */
+  private void findUnfitMembers(Zone zone, GroupName group) {
+    ReplicaSet set = agreed.group(group).replicas();
+    ReplicationPolicy policy = policy(group);
+    if (set == null
+        || set.lagLimit() != null
+        || policy == null
+        || policy.otherZone() == OtherZone.OFF) {
+      return;
+    }
+    SortedMap<NodeId, Fitness> remote = SingleLosses.standbys(facts, at, group, zone.ids());
+    int fit = 0;
+    List<NodeName> unfit = new ArrayList<>();
+    for (Replica member : set.members()) {
+      Fitness fitness = remote.get(member.id());
+      // The verdict MAINTENANCE says that a standby was paused on purpose.
+      if (fitness != null
+          && (Candidates.mayServe(fitness) || agreed.maintenance(group, member.id()))) {
+        fit++;
+      } else if (!zone.ids().contains(member.id())) {
+        unfit.add(member.name());
+      }
+    }
+    if (fit < set.quorum() && !unfit.isEmpty()) {
+      causes.add(new Cause.MembersOutsideUnfit(zone.name(), group, unfit));
     }
   }
 

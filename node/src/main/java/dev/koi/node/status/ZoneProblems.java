@@ -34,6 +34,8 @@ final class ZoneProblems {
         all.add(Consequence.alone(quorum(quorum)));
       } else if (cause instanceof Cause.NoStandbyOutside none) {
         ofGroups.computeIfAbsent(noStandby(none), _ -> new ArrayList<>()).add(none.group());
+      } else if (cause instanceof Cause.MembersOutsideUnfit unfit) {
+        ofGroups.computeIfAbsent(unfit(unfit), _ -> new ArrayList<>()).add(unfit.group());
       } else if (cause instanceof Cause.WritesInOneZone writes) {
         ofGroups.computeIfAbsent(writes(writes), _ -> new ArrayList<>()).add(writes.group());
       }
@@ -91,6 +93,19 @@ final class ZoneProblems {
             null,
             next),
         cause.standbys().stream().map(NodeName::text).toList());
+  }
+
+  private static Consequence unfit(Cause.MembersOutsideUnfit cause) {
+    String members = GroupNames.list(cause.members());
+    return new Consequence(
+        Problem.of(
+            ProblemKind.NO_STANDBY_IN_OTHER_ZONE,
+            ("After the loss of zone %s, the last writes to %s may be only on %s, which cannot take"
+                    + " over")
+                .formatted(cause.zone(), GROUPS, members),
+            null,
+            "`koi group show GROUP` says what keeps %s from it".formatted(members)),
+        cause.members().stream().map(NodeName::text).toList());
   }
 
   private static Consequence writes(Cause.WritesInOneZone cause) {
