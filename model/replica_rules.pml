@@ -80,10 +80,17 @@
 #else
 #define D3_MASTER_NEEDS MAX(start, highest)
 #endif
-#if defined(NO_SYNC) && !defined(MUT_BOUND_KEEPS_K)
+#if defined(MUT_BOUND_KEEPS_K) || defined(MUT_SHORT_MASTER_KEEPS_K)
+#define D3_LOWERS_K(x) false
+#elif defined(NO_SYNC)
 #define D3_LOWERS_K(x) (x != master && (answer[master] == NONE || answer[master] < answer[x]))
 #else
-#define D3_LOWERS_K(x) false
+#define D3_LOWERS_K(x) (answer[master] < answer[x])
+#endif
+#ifdef MUT_FOLLOW_LOWERS_THE_MARK
+#define D3_MARK_AFTER_FOLLOW(x) mark[x] = MIN(mark[x], limit[x])
+#else
+#define D3_MARK_AFTER_FOLLOW(x) skip
 #endif
 /* A lower bound must rank above a standby at the same position, as it does in the Redis template. */
 #ifdef MUT_BOUND_TIES

@@ -83,6 +83,13 @@ byte promotedAt;                /* the master's first position in its epoch */
 #define EXACT(x) skip
 #endif
 
+#ifdef SHORT_MASTER
+bit shortened;
+/* A member that has answered within the history, with more than these entries. */
+#define AHEAD(x, entries) (HAS(members, x) && answer[x] != NONE && answer[x] <= limit[x] && \
+  answer[x] > POSITION(entries))
+#endif
+
 #define NO_LAPSE 0
 #define UNSEEN 1
 #define RECORDED 2
@@ -299,12 +306,6 @@ inline follow(x, kept) {
 #else
 #define SHOWS(x, entries) (POSITION(entries) < mark[x])
 #endif
-/* A node is beyond its limit in the master's own history after a `follow` whose end it has not stored. */
-#ifdef LIMIT_REWIND_AFTER_AN_UNFINISHED_FOLLOW
-#define MAY_REWIND_FURTHER(x) true
-#else
-#define MAY_REWIND_FURTHER(x) (POSITION(log[x] & log[master]) <= limit[x])
-#endif
 
 /* The `skip` after each `select` is needed, because spin cannot jump to a d_step. */
 inline nodeStep(x) {
@@ -313,7 +314,7 @@ inline nodeStep(x) {
   /* `follow` has ended, and the node stores its lineage. */
   :: d_step { D3_HAS_FOLLOWED(x) && limit[x] != NONE ->
 #ifdef LOSS
-      mark[x] = MIN(mark[x], limit[x]);
+      D3_MARK_AFTER_FOLLOW(x);
 #endif
       limit[x] = NONE }
   /* It receives the first entry that it lacks. */
@@ -345,7 +346,7 @@ inline nodeStep(x) {
         :: else
         fi } }
   /* `follow` rewinds further than it must, or copies the data anew. */
-  :: { MAY_FOLLOW(x) && MAY_LOSE(x) && MAY_REWIND_FURTHER(x) -> select(choice : 0 .. ENTRIES); skip;
+  :: { MAY_FOLLOW(x) && MAY_LOSE(x) -> select(choice : 0 .. ENTRIES); skip;
       d_step { part = FIRST(choice, log[x] & log[master]); choice = 0; follow(x, part) } }
   /* The master tells a wiped standby its position. */
   :: d_step { FOLLOWING(x) && WIPED(x) ->
@@ -392,6 +393,17 @@ inline masterStep() {
         part = FIRST(choice + 1, log[master]); choice = 0;
         if :: POSITION(part) >= promotedAt -> bound[master] = D3_BOUND(part); promotedAt = 0;
           stop() :: else fi } }
+#endif
+#ifdef SHORT_MASTER
+  /* Once, it has lost the end of its data. No mark shows that, only a standby that is ahead of it. */
+  :: { !held && k > 0 && !shortened && !HAS(answered, master) -> select(choice : 1 .. ENTRIES); skip;
+      d_step {
+        part = FIRST(choice, log[master]); choice = 0;
+        if
+        :: SUM(AHEAD, part) > 0 ->
+          shortened = 1; stop(); log[master] = part; ADD(answered, master); answer[master] = POSITION(part)
+        :: else
+        fi } }
 #endif
 #ifdef LAPSE
   /* Commits cease to wait. The driver records that, repairs it, and reports it until the standbys have those

@@ -392,8 +392,7 @@ public final class ReplicaRunner {
     return outdated
             || !set.mayFollow(agreed.epoch(), self, service.settings().has(ReplicaAction.SYNC))
         ? null
-        : new ReplicaTask.Follow(
-            set.epoch(), set.master(), set.limit(lineage), set.mayLackWritesOf(lineage));
+        : new ReplicaTask.Follow(set.epoch(), set.master(), set.mayLackWritesOf(lineage));
   }
 
   private boolean isDue(RetryTimer timer, Moment now) {
@@ -592,7 +591,7 @@ public final class ReplicaRunner {
 
   private void followed(ServiceName name, ReplicaTask.Follow follow) {
     following = follow;
-    data.record(data.record().followed(follow.epoch(), follow.limit()));
+    data.record(data.record().followed(follow.epoch()));
     monitors.reset();
     requests.reset();
     lag.reset();
@@ -789,7 +788,7 @@ public final class ReplicaRunner {
       case ReplicaSnapshot.Master(long assignment) ->
           master = MasterRole.resume(held, data, assignment);
       case ReplicaSnapshot.Standby(Epoch epoch, Replica followed) ->
-          following = new ReplicaTask.Follow(epoch, followed, null, false);
+          following = new ReplicaTask.Follow(epoch, followed, false);
     }
   }
 }

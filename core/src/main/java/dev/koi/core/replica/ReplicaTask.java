@@ -2,7 +2,6 @@ package dev.koi.core.replica;
 
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeName;
-import dev.koi.core.replication.Position;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.SyncAssignment;
 import dev.koi.core.service.ReplicaAction;
@@ -11,7 +10,6 @@ import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** One call of a replicated service's script. */
 public sealed interface ReplicaTask {
@@ -25,11 +23,9 @@ public sealed interface ReplicaTask {
   /**
    * Makes the replica a standby of the master.
    *
-   * @param limit up to where its data is part of the master's history; null if all of it is
    * @param keepsData whether what the master lacks may have been acknowledged
    */
-  record Follow(Epoch epoch, Replica master, @Nullable Position limit, boolean keepsData)
-      implements ReplicaTask {}
+  record Follow(Epoch epoch, Replica master, boolean keepsData) implements ReplicaTask {}
 
   /**
    * Tells the master which standbys acknowledge writes, and for which nodes to keep its log.

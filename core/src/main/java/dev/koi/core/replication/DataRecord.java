@@ -40,12 +40,11 @@ public record DataRecord(Epoch lineage, Position mark, boolean lost) {
   }
 
   /**
-   * After {@code follow}.
-   *
-   * @param limit see {@link ReplicaSet#limit}: what lay above it was never acknowledged
+   * After {@code follow}. The mark stays until the master has told its position, because the
+   * replica may have acknowledged writes during an earlier {@code follow} that did not end.
    */
-  public DataRecord followed(Epoch epoch, @Nullable Position limit) {
-    return new DataRecord(epoch, limit == null ? mark : mark.min(limit), lost);
+  public DataRecord followed(Epoch epoch) {
+    return new DataRecord(epoch, mark, lost);
   }
 
   /**

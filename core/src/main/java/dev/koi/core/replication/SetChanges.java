@@ -81,7 +81,7 @@ public final class SetChanges {
       if (!grant.mayLose()) {
         members.addAll(before.members());
         required = before.required();
-        if (!policy.hasSyncScript() && !formerMasterReaches(before, grant, heard)) {
+        if (formerMasterMayBeBehind(before, grant, heard, policy)) {
           required = Math.max(0, required - 1); // SAFETY D3
         }
         boolean lossy = marksLoss && grant.lag() != null;
@@ -111,16 +111,17 @@ public final class SetChanges {
   }
 
   /**
-   * A crashed master may know only a lower bound of its position. That shows while it is the last
-   * master, but after this grant its answer would count like that of a standby.
+   * A crashed master may have lost writes, and without a {@code sync} script it may know only a
+   * lower bound of its position. That shows while it is the last master, but after this grant its
+   * answer would count like that of a standby.
    */
-  private static boolean formerMasterReaches(
-      ReplicaSet before, Succession.Grant grant, HeardReplicas heard) {
+  private static boolean formerMasterMayBeBehind(
+      ReplicaSet before, Succession.Grant grant, HeardReplicas heard, ReplicationPolicy policy) {
     ReplicaReport report = heard.report(before.master());
     ReplicaReport.FinalAnswer answer = report == null ? null : report.answer();
     Position position = answer == null ? null : answer.position();
-    return before.master().equals(grant.to())
-        || (position != null && position.reaches(grant.start()));
+    return !before.master().equals(grant.to())
+        && (position == null ? !policy.hasSyncScript() : !position.reaches(grant.start()));
   }
 
   private static List<ReplicaSet.Branch> branched(

@@ -130,8 +130,7 @@ final class ModelDatabase {
         common++;
       }
       log.subList(common, log.size()).clear();
-      Position limit = set.limit(lineage);
-      mark = limit == null ? mark : Math.min(mark, limit.numbers().getFirst().intValue());
+      mark = Math.min(mark, master.log.size());
       lineage = set.epoch();
       source = master;
       state = ReplicaReport.State.FOLLOWING;

@@ -80,7 +80,7 @@ class ReplicaRunnerTest extends ReplicaFixture {
     step();
 
     assertThat(report().follows(new Epoch(2))).isTrue();
-    assertThat(durable).isEqualTo(new DataRecord(new Epoch(2), Position.of(90), false));
+    assertThat(durable).isEqualTo(new DataRecord(new Epoch(2), Position.of(100), false));
   }
 
   @Test
@@ -231,6 +231,24 @@ class ReplicaRunnerTest extends ReplicaFixture {
 
     awaitWake();
     exit(0, "130");
+    assertThat(report().wiped()).isFalse();
+  }
+
+  /** SAFETY D3: it may have acknowledged 130 in a {@code follow} whose end it has not stored. */
+  @Test
+  void aReplicaThatFollowRewindsCountsAgainOnlyWithAllThatTheMasterHasOfItsData() {
+    granted(2, B, 100, 1);
+    exit(0, "130");
+    exit(0);
+    exit(0, "110");
+    assertThat(report().wiped()).isTrue();
+
+    var request = (Message.PositionRequest) lastSent().message();
+    runner.replied(new Message.PositionReply(GroupName.DEFAULT, request.nonce(), Position.of(120)));
+    assertThat(report().wiped()).isTrue();
+
+    awaitWake();
+    exit(0, "120");
     assertThat(report().wiped()).isFalse();
   }
 

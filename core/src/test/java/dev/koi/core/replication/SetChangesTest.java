@@ -175,6 +175,32 @@ class SetChangesTest {
         .isEqualTo(1);
   }
 
+  @Test
+  void aLastMasterThatHasLostWritesAboveItsMarkDoesNotCompleteALaterQuorum() {
+    Epoch second = new Epoch(2);
+    var withSync =
+        new ReplicaReport(
+            new ReplicationPolicy(1, false, true),
+            ReplicaReport.State.IDLE,
+            EPOCH,
+            Position.of(150),
+            false,
+            null,
+            new ReplicaReport.FinalAnswer(EPOCH, Position.of(150)));
+    var reports = new TreeMap<>(Map.of(B, withSync, C, answering(EPOCH, 120)));
+    var grant = new Succession.Grant(B, Position.of(150), false);
+    assertThat(
+            SetChanges.granted(steady(), second, grant, heard(reports), true, Set.of()).required())
+        .as("a silent master has what it wrote")
+        .isEqualTo(1);
+
+    reports.put(A, answering(EPOCH, 100));
+    ReplicaSet set = SetChanges.granted(steady(), second, grant, heard(reports), true, Set.of());
+
+    var withoutB = heard(Map.of(A, answering(second, 100), C, answering(second, 120)));
+    assertThat(Survey.of(set, second, withoutB, new TreeMap<>()).threshold()).isNull();
+  }
+
   private static ReplicaReport answering(Epoch vacancy, long position) {
     return report(
         ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(vacancy, Position.of(position)));
