@@ -8,6 +8,7 @@ import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.service.VipAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -18,6 +19,11 @@ public final class GatewayServices {
       "use `tiebreak fence`, `tiebreak manual` or a witness instead";
 
   private GatewayServices() {}
+
+  /** What tells a script that it runs in a gateway pair; empty in any other cluster. */
+  public static Map<String, String> variables(@Nullable String gateway) {
+    return gateway == null ? Map.of() : Map.of("KOI_GATEWAY", gateway);
+  }
 
   /** Why such a service must not run; null if it may. */
   public static @Nullable String refusal(ServiceOptions options) {

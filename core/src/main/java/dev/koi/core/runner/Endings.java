@@ -42,7 +42,8 @@ final class Endings {
             ? RankingRule.answered(turn, said.with(found), end)
             : StatusRule.answered(turn, said.with(found), end);
       }
-      case Phase.Promoting _ -> promoted(turn, said, end);
+      case Phase.Promoting _ ->
+          promoted(turn, ScriptLines.asksForCheck(report.lastLines()) ? said.dueNow() : said, end);
       case Phase.Failing failing -> told(turn, said, failing, end);
       case Phase.Stopping stopping -> stopped(turn, said, stopping, end);
       case Phase.Orderly _ -> Demotion.ended(turn, said, end);

@@ -41,9 +41,7 @@ final class Inputs {
   private static void checkNow(Turn turn, ServiceName name) {
     ServiceRun service = turn.services.get(name);
     if (service != null) {
-      ServiceRun.Health health = service.health();
-      var due = new ServiceRun.Health(health.answer(), null, health.failures(), health.passes());
-      turn.services.put(name, service.with(due));
+      turn.services.put(name, service.dueNow());
     }
   }
 

@@ -26,6 +26,7 @@ public final class ScriptLines {
   private static final String NOTICE = "KOI_NOTICE";
   private static final String REPAIRED = "KOI_REPAIRED";
   private static final String ADVICE = "KOI_ADVICE";
+  private static final String RECHECK = "KOI_RECHECK";
   private static final String DEFAULT_ADVICE = "see the service's log there";
 
   /** A code needs an underscore, so that the "[ERROR]" of an existing script stays text. */
@@ -34,13 +35,19 @@ public final class ScriptLines {
 
   private ScriptLines() {}
 
-  /** Whether it states a problem, a notice, the advice for one, a repair or a fact. */
+  /** Whether it states a problem, a notice, the advice for one, a repair, a fact or a request. */
   public static boolean isFinding(String line) {
     return text(PROBLEM, line) != null
         || text(NOTICE, line) != null
         || text(ADVICE, line) != null
         || text(REPAIRED, line) != null
+        || line.equals(RECHECK)
         || FactLines.isFact(line);
+  }
+
+  /** Whether a promote wants its service's status to run at once. */
+  static boolean asksForCheck(List<String> lines) {
+    return lines.contains(RECHECK);
   }
 
   /** Returns what a script says that it has restored. */

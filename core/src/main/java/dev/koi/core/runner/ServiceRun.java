@@ -76,6 +76,11 @@ record ServiceRun(
     return spec.name();
   }
 
+  /** Its next status does not wait for the interval. */
+  ServiceRun dueNow() {
+    return with(new Health(health.answer(), null, health.failures(), health.passes()));
+  }
+
   boolean isReady() {
     return phase.isUp() && (health.answer() == Phase.Answer.READY || ranksOnly());
   }

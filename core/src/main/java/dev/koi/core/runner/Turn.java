@@ -312,7 +312,9 @@ final class Turn {
     boolean promoted = promotion != null && wantsPromoted(service);
     Map<String, String> environment = service.spec().environment(settings);
     environment.put("KOI_IS_PROMOTED", promoted ? "1" : "0");
-    environment.put("KOI_STATE", services.overview().state(found, reached != null, goal).word());
+    // The last promote may have ended in this very step.
+    boolean master = reached != null || (action == Action.STATUS && reachedNow() != null);
+    environment.put("KOI_STATE", services.overview().state(found, master, goal).word());
     environment.put("KOI_GROUP", settings.group().text());
     environment.put("KOI_SERVICE", service.name().text());
     environment.put("KOI_ACTION", action.word());

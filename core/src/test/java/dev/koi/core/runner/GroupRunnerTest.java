@@ -42,6 +42,28 @@ class GroupRunnerTest {
   }
 
   @Test
+  void aPromoteCanAskForAStatusAtOnceWhichKnowsThatTheGroupIsPromoted() {
+    promoteCheckedDb(List.of("KOI_RECHECK"));
+
+    assertThat(launched("db", Action.STATUS).environment()).containsEntry("KOI_STATE", "Master");
+  }
+
+  @Test
+  void otherwiseTheStatusAfterAPromoteWaitsForItsInterval() {
+    promoteCheckedDb(List.of());
+
+    assertThat(stage.running("db", Action.STATUS)).isNull();
+  }
+
+  private void promoteCheckedDb(List<String> output) {
+    stage.goal = new Goal.Master(new Epoch(7), true);
+    stage.step(found(Stage.spec("db", 10, Map.of(Action.PROMOTE, "1", Action.STATUS, "1"), false)));
+    stage.step(new RunnerInput.Ended(launched("db", Action.STATUS).id(), OK));
+    Ending.Report report = new Ending.Report(new Ending.Exited(0), output);
+    stage.step(new RunnerInput.Ended(launched("db", Action.PROMOTE).id(), report));
+  }
+
+  @Test
   void aSingleExecutableGetsTheActionAsItsFirstArgument() {
     Script script = new Script("/services/web", 1, 1, "original");
     ServiceSpec spec =

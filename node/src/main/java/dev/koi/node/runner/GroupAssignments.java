@@ -6,6 +6,7 @@ import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.Traces;
+import dev.koi.core.gateway.GatewayServices;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Timing;
@@ -22,6 +23,7 @@ import dev.koi.node.runner.GroupAssignment.Conflict;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Derives from this node's koi.conf and the replicated settings which groups it runs, and how. */
@@ -212,7 +214,9 @@ record GroupAssignments(NodeName node, Configuration configuration, ClusterSpec 
             time.autoRecoverTime(),
             service.autoRecoverWaitFactor(),
             time.failcountReset());
-    Map<String, String> environment = Map.of("KOI_NODE", node.text());
+    Map<String, String> environment =
+        new TreeMap<>(GatewayServices.variables(configuration.cluster().gateway()));
+    environment.put("KOI_NODE", node.text());
     return new RunnerSettings(group, timeouts, statusInterval, recovery, KILL_GRACE, environment);
   }
 }

@@ -181,14 +181,18 @@ public final class ServicePlanner {
   /** What a check gets beside the variables of service.conf. */
   public Map<String, String> checkVariables(
       String action, String group, String service, @Nullable String user) {
-    return Map.of(
-        "PATH", programs.path(),
-        "KOI_ACTION", action,
-        "KOI_SERVICE", service,
-        "KOI_GROUP", group,
-        "KOI_CLASS", groups.groupClass(group),
-        "KOI_NODE", groups.node().text(),
-        "KOI_USER", Objects.requireNonNullElse(user, System.getProperty("user.name")));
+    Map<String, String> variables =
+        new HashMap<>(GatewayServices.variables(groups.configuration().cluster().gateway()));
+    variables.putAll(
+        Map.of(
+            "PATH", programs.path(),
+            "KOI_ACTION", action,
+            "KOI_SERVICE", service,
+            "KOI_GROUP", group,
+            "KOI_CLASS", groups.groupClass(group),
+            "KOI_NODE", groups.node().text(),
+            "KOI_USER", Objects.requireNonNullElse(user, System.getProperty("user.name"))));
+    return variables;
   }
 
   /** The services that the group has on this node. */
