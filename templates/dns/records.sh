@@ -117,8 +117,8 @@ has_wanted_addresses() {
   done
 }
 
-# find_claim [EPOCH]: whether the TXT record is that of another cluster, or of another master since EPOCH.
-# It then sets `claim` to a sentence.
+# find_claim [EPOCH]: whether the TXT record is that of another cluster or group, or of another master
+# since EPOCH. It then sets `claim` to a sentence.
 find_claim() {
   local text word='([A-Za-z0-9_.-]+)'
   local pattern="^\"koi cluster=$word epoch=([1-9][0-9]{0,17}) group=$word node=$word\"\$"
@@ -128,6 +128,8 @@ find_claim() {
     if [[ ${BASH_REMATCH[1]} != "$cluster" ]]; then
       claim+=" of another cluster"
       return 0
+    elif [[ ${BASH_REMATCH[3]} != "${KOI_GROUP//[^A-Za-z0-9_.-]/_}" ]]; then
+      return 0 # each group counts its own epochs
     elif (($# > 0)) && ((BASH_REMATCH[2] >= $1)); then
       claim+=" in epoch ${BASH_REMATCH[2]}, and this is epoch $1"
       return 0

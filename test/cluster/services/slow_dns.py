@@ -215,11 +215,17 @@ class RoutedTest(DnsCase, DefinitionCase):
         self.apply(witness(), "--yes")
         self.bind.restart_with(foreign)
         apply = ("apply", self.file(witness() + self.service()))
-        self.assertIn("of another cluster; if that cluster is gone", self.site["a"].koi(*apply).stdout)
+        self.assertIn("of another cluster; if that group is gone", self.site["a"].koi(*apply).stdout)
         (delete,) = blocks(PAGE, "Take over the name of another cluster", **{"10.9.0.53": self.bind.address})
         run_block(self, self.site["a"], delete)
         self.assertIn("already, which koi replaces", self.obeyed(self.site["a"], *apply))
         self.await_name(self.address[self.first])
+
+    def test_a_second_group_cannot_have_the_name(self):
+        copy = "group copy {\n" + self.service() + "}\n"
+        done = self.site["a"].koi("apply", self.file(witness() + self.service() + copy), "--yes")
+        self.assertEqual(1, done.returncode, done.stdout)
+        self.assertIn(f"last written by {self.first} for the group default; if that group", done.stdout)
 
     def test_bad_input_is_refused_and_the_key_is_never_shown(self):
         key = self.key.read_text()
