@@ -31,6 +31,7 @@ static void receive_link(const struct nlmsghdr *reply, void *to) {
   link->up = (info->ifi_flags & (IFF_UP | IFF_LOWER_UP | IFF_DORMANT)) == (IFF_UP | IFF_LOWER_UP);
   link->has_neighbours = info->ifi_type == ARPHRD_ETHER && (info->ifi_flags & IFF_NOARP) == 0
       && read_attribute(find_attribute(all, IFLA_ADDRESS), 0, link->mac, sizeof link->mac);
+  link->is_loopback = (info->ifi_flags & IFF_LOOPBACK) != 0;
   link->forwards_ipv6 = is_set(all, AF_INET6, IFLA_INET6_CONF, DEVCONF_FORWARDING);
   link->promotes_secondaries = is_set(all, AF_INET, IFLA_INET_CONF, IPV4_DEVCONF_PROMOTE_SECONDARIES - 1);
 }

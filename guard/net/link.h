@@ -16,6 +16,7 @@ struct link {
   bool enabled;        /* `ip link set up` */
   bool up;             /* enabled, and with a carrier */
   bool has_neighbours; /* Ethernet with ARP and neighbour discovery */
+  bool is_loopback;
   bool forwards_ipv6, promotes_secondaries;
 };
 

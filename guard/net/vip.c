@@ -306,7 +306,12 @@ static int review(struct vip *vip) {
     const struct placement *at = &vip->placements[i];
     if (routed && at->link.has_neighbours && !is_in_own_subnet(vip, &address->ip, at->link.index)) {
       printf("%s is in no subnet of %s, and the nodes are in different subnets: clients reach it on this "
-          "node only if you make the routers send it here\n", address->text, at->link.name);
+          "node only if the routers send it here. To announce it by BGP, put it on lo; "
+          "docs/how-to/routed-networks.md has this and other ways\n", address->text, at->link.name);
+    }
+    if (at->link.is_loopback && address->ip.family == AF_INET && at->prefix < 32) {
+      printf("%s on %s makes the master take the whole /%d for itself, and lose its route there. Write /32\n",
+          address->text, at->link.name, at->prefix);
     }
     const struct address *own = find_other_prefix(vip, i);
     if (own == NULL) continue;

@@ -136,7 +136,7 @@ static bool place_address(struct vip *vip, const struct vip_address *address, st
   if (address->interface == NULL) {
     if (subnet == NULL) {
       return report(text, "no interface is in its subnet. Check the address and the link, or give a prefix "
-          "length and an interface");
+          "length and an interface. For nodes in different subnets, see docs/how-to/routed-networks.md");
     }
     struct link other;
     if (!load_link(vip, text, subnet->link, &at->link)) return false;

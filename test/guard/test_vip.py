@@ -275,6 +275,7 @@ class NeighboursTest(VipCase):
             self.assert_says(review(address, "lan"), 0, f"{address} is in no subnet of lan")
         for words in ((f"{V4}/24", "lan"), (f"{V6}/128", "lan"), ("10.8.0.5/32", "lo")):
             self.assertEqual((0, ""), review(*words))
+        self.assert_says(review("10.8.0.5/24", "lo"), 0, "take the whole /24 for itself")
 
     def test_a_successor_tells_a_stranger_from_the_master_and_its_second_interface(self):
         def ask(address, millis=21):

@@ -76,6 +76,8 @@ class EnvironmentTest(RolesCase):
         self.assertEqual((master, "told", "default", "status"),
                          tuple(mine[f"KOI_{key}"] for key in ("MASTER", "SERVICE", "GROUP", "ACTION")))
         self.assertTrue(0 < int(mine["KOI_LEASE_MS"]) <= 800, mine["KOI_LEASE_MS"])
+        self.assertGreater(int(mine["KOI_LEASE_WAIT_MS"]), int(mine["KOI_LEASE_MS"]))
+        self.assertEqual(mine["KOI_LEASE_WAIT_MS"], its["KOI_LEASE_WAIT_MS"])
         self.assertEqual(("0", "0", "0"),
                          tuple(its[f"KOI_{key}"] for key in ("LEASE_MS", "EPOCH", "IS_PROMOTED")))
 

@@ -186,6 +186,7 @@ final class GroupWorker implements WorkerState {
             diary.scripts(),
             new EarlyProbes(scripts),
             () -> orders == null ? 0 : orders.level(),
+            this::leaseWaitMillis,
             this::peerVariables);
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
@@ -217,6 +218,12 @@ final class GroupWorker implements WorkerState {
       }
     }
     return Map.of();
+  }
+
+  /** That of the current grant, or 0 without one. */
+  private long leaseWaitMillis() {
+    Holder granted = orders == null ? null : orders.state().holder();
+    return granted == null ? 0 : granted.timing().electorWait().toMillis();
   }
 
   long serial() {

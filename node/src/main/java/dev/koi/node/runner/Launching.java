@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /** Does what the runner of a group has decided: scripts begin in their trees, and are told of the lease. */
@@ -34,6 +35,7 @@ record Launching(
     ScriptRuns runs,
     EarlyProbes probes,
     IntSupplier featureLevel,
+    LongSupplier leaseWaitMillis,
     BiFunction<ServiceName, Moment, Map<String, String>> peers) {
 
   /** With {@code fence}, a package's promote calls the script's {@code fence} before its {@code start}. */
@@ -79,6 +81,7 @@ record Launching(
     environment.put("KOI_LEASE_MS", Long.toString(tenure.millisLeft(now)));
     if (l.action() == Action.STATUS) {
       environment.put("KOI_FEATURE_LEVEL", Integer.toString(featureLevel.getAsInt()));
+      environment.put("KOI_LEASE_WAIT_MS", Long.toString(leaseWaitMillis.getAsLong()));
       if (replica.awaitsNextMaster(l.service())) {
         environment.put("KOI_MASTER", "");
       }
