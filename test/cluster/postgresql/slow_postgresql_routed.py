@@ -3,9 +3,11 @@
 import contextlib
 import re
 import shutil
+import subprocess
 import unittest
 
 from definition_case import DefinitionCase
+from manual import blocks
 from postgresql_case import PostgresqlCase
 
 from harness.case import LONG_LEASE
@@ -149,9 +151,28 @@ class RoutedTest(PostgresqlCase, DefinitionCase):
         self.reload(database(f'clients 10.9.0.0/16  pooler_nodes "{nodes}"') + pool)
         self.addCleanup(self.apply, database(CLIENTS), "--yes")
 
-        def serves(host):
-            target, client = f"host={host} port=6432 {LOGIN}", self.site.network.machine("client")
-            with contextlib.suppress(DatabaseError), Connection(target, 5, client) as connection:
-                return connection.query("SELECT pg_is_in_recovery()") == [["f"]]
+        for _ in self.before_and_after_a_move():
+            self.eventually(lambda: all(self.serves(host, 6432) for host in hosts), "all serve", PATIENCE)
 
-        self.eventually(lambda: all(map(serves, hosts)), "all poolers serve", PATIENCE)
+    @unittest.skipUnless(shutil.which("haproxy"), "missing: haproxy")
+    def test_a_load_balancer_in_another_subnet_follows_the_master(self):
+        hosts = {f"10.9.0.{number}": self.site.address(name) for number, name in enumerate("abc", 1)}
+        api, haproxy = blocks("how-to/connect-applications.md", "HAProxy", **hosts)
+        self.reload(database(CLIENTS) + api)
+        client = ["ip", "netns", "exec", self.site.network.machine("client")]
+        command = [*client, "haproxy", "-q", "-db", "-f", self.file(haproxy, "haproxy.cfg")]
+        self.addCleanup(self.enterContext(subprocess.Popen(command)).kill)
+        for _ in self.before_and_after_a_move():
+            self.eventually(lambda: self.serves("127.0.0.1", 5000), "it leads to the master", PATIENCE)
+
+    def before_and_after_a_move(self):
+        yield
+        successor = self.site.others(self.primary)[0].name
+        self.site.execute(successor, "koi", "move", "default", successor)
+        yield
+
+    def serves(self, host, port):
+        target, client = f"host={host} port={port} {LOGIN}", self.site.network.machine("client")
+        with contextlib.suppress(DatabaseError), Connection(target, 5, client) as connection:
+            return connection.query("SELECT pg_is_in_recovery()") == [["f"]]
+        return False
