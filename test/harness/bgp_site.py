@@ -10,8 +10,9 @@ import shutil
 import subprocess
 from pathlib import Path
 
+from harness import cluster as demo
 from harness.case import PATIENCE, configuration, lacking
-from harness.machines import ROOT, Machine, Site, demo
+from harness.machines import ROOT, Machine, Site
 from harness.network import run
 from harness.routed import ROUTER, RoutedSubnets
 
