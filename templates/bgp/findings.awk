@@ -1,7 +1,7 @@
 # Judges these facts, and prints the lines of a status script:
 #
 #   address ADDRESS/LENGTH held|absent     whether koi has put it on this node
-#   unreachable CAUSE                      the daemon did not answer
+#   unreachable|silent CAUSE               the daemon could not be asked, or did not answer in time
 #   session NAME up|down FAMILIES BFD HOLD graceful|-
 #   exported ADDRESS/LENGTH NAME           the daemon has sent the route on that session
 #
@@ -133,9 +133,9 @@ BEGIN {
   lease_wait = ENVIRON["KOI_LEASE_WAIT_MS"] + 0
 }
 
-$1 == "address" { addresses[++address_count] = $2; held[$2] = $3 == "held" }
+$1 == "address" { addresses[++address_count] = $2; held[$2] = $3 == "held"; holds += held[$2] }
 $1 == "exported" { exported[$2, $3] = 1 }
-$1 == "unreachable" { unreachable = 1; cause = substr($0, length($1) + 2) }
+$1 == "unreachable" || $1 == "silent" { unreachable = $1; cause = substr($0, length($1) + 2) }
 $1 == "session" {
   sessions[++session_count] = $2
   up[$2] = $3 == "up"; families[$2] = $4; bfd[$2] = $5 + 0; hold[$2] = $6 + 0; graceful[$2] = $7 == "graceful"
@@ -146,7 +146,8 @@ END {
     critical("BGP_DAEMON_UNREACHABLE", daemon " cannot be asked: " cause,
       "run `systemctl restart " ENVIRON["BGP_DAEMON"] "` there")
     print "KOI_REPORT " daemon " cannot be asked"
-    exit 1
+    # A hung FRR keeps its sessions alive and withdraws nothing, so clients would not follow a move.
+    exit !(unreachable == "silent" && !is_bird && holds)
   }
   choose_sessions()
   judge_addresses()

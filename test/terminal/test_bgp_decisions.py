@@ -37,6 +37,9 @@ CASES = [
     ((ABSENT, ONE), {"KOI_LEASE_WAIT_MS": "0"}, "", 0),
     ((ABSENT, "session one up ipv4 900 9000 graceful"), {}, "GRACEFUL_RESTART", 0),
     ((HELD, "unreachable Connection refused"), MASTER, "DAEMON_UNREACHABLE", 1),
+    ((HELD, "silent no answer"), MASTER, "DAEMON_UNREACHABLE", 1),
+    ((HELD, "silent no answer"), {**MASTER, "BGP_DAEMON": "frr"}, "DAEMON_UNREACHABLE", 0),
+    ((ABSENT, "silent no answer"), {"BGP_DAEMON": "frr"}, "DAEMON_UNREACHABLE", 1),
 ]
 
 

@@ -205,14 +205,18 @@ class Scenarios:
         self.assertIn("(7500 ms)", self.await_problem("BGP_BFD_SLOW", self.third))
         self.assertEqual(epoch, self.group(self.third)["epoch"])
 
-    def test_a_hung_daemon_hangs_neither_the_check_nor_a_move(self):
+    def test_a_hung_daemon_is_named_and_the_master_moves_only_if_its_route_would_end(self):
         self.allow_moves()
         for program in self.programs:
             self.assign_roles()
             with self.stopped([self.site.routing[self.master, program].pid]):
                 self.assertIn("no answer within", self.await_problem("BGP_DAEMON_UNREACHABLE", self.master))
-                self.eventually(lambda: self.group(self.third).get("master") in self.others(), "it moves")
-                self.assertNotIn(V4, self.site.ip(self.master, "address show lo"))
+                if program == "zebra":
+                    time.sleep(8)  # a failing check would have moved the group by now
+                    self.connect(self.master)
+                elif program == "bird":
+                    self.eventually(lambda: self.group(self.third).get("master") in self.others(), "it moves")
+                    self.assertNotIn(V4, self.site.ip(self.master, "address show lo"))
             self.connect(self.settle())
 
     def test_a_daemon_that_has_ended_is_named(self):
