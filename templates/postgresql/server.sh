@@ -45,13 +45,32 @@ control_says() {
   "$BIN/pg_controldata" -D "$PGDATA" | grep -qx "$1"
 }
 
+# Ends the WAL senders of distant nodes, since a shutdown waits for every sender. One that cannot send its
+# last message needs a second signal.
+end_distant_senders() {
+  [ -n "${KOI_DISTANT_ADDRESSES:-}" ] && find_processes || return 0
+  for process in $processes; do
+    title=
+    { read -r title <"/proc/$process/cmdline"; } 2>/dev/null || : # it has no newline
+    for address in $KOI_DISTANT_ADDRESSES; do
+      case $title in
+        *" walsender koi_replication $address("*)
+          { kill -TERM "$process" && sleep 0.01 && kill -TERM "$process"; } 2>/dev/null || :
+          ;;
+      esac
+    done
+  done
+}
+
 # Ends the sessions, writes a checkpoint and sends all WAL to the standbys. The server would wait long for
 # a standby that is unreachable, so it gets only two more seconds once the checkpoint is written.
 stop_fast() {
   read_clock
   fast_end=$((now + $1))
   kill -INT "$pid" 2>/dev/null || return 0 # it has just ended
+  end_distant_senders
   until await_exit 250 || [ "$now" -ge "$fast_end" ]; do
+    end_distant_senders
     if [ $((now + 2000)) -lt "$fast_end" ] && control_says 'Database cluster state: *shut down'; then
       fast_end=$((now + 2000))
     fi

@@ -70,7 +70,8 @@ final class Assembly {
         values.get(NodeSettings.RUN_DIR),
         values.find(NodeSettings.LOGFILE),
         guards(groups),
-        values.find(NodeSettings.ZONE));
+        values.find(NodeSettings.ZONE),
+        values.get(NodeSettings.DISTANT));
   }
 
   private Configuration.Guards guards(GroupsConfig groups) {

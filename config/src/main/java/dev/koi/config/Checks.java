@@ -113,6 +113,24 @@ final class Checks {
           values.positionOf(NodeSettings.ELECTOR, origin),
           "this node is neither elector nor runner: it only watches");
     }
+    if (values.or(NodeSettings.DISTANT, false)) {
+      distant();
+    }
+  }
+
+  /** After a disaster it founds a store from its own copy, and runs the services. */
+  private void distant() {
+    Position at = values.positionOf(NodeSettings.DISTANT, origin);
+    if (!values.or(NodeSettings.ELECTOR, true) || !values.or(NodeSettings.RUNNER, true)) {
+      problems.error(
+          at, "node.distant needs `elector true` and `runner true`; such a node has no vote all the same");
+    }
+    if (values.or(ClusterSettings.ELECTORS, List.of()).isEmpty() || StoreSettings.etcd(values) != null) {
+      problems.error(at, "node.distant needs the embedded store: cluster.electors, and no `backend etcd`");
+    }
+    if (!values.or(ClusterSettings.TIEBREAK, TiebreakChoice.NONE).equals(TiebreakChoice.NONE)) {
+      problems.error(at, "node.distant does not work with cluster.tiebreak: use a witness at the main site");
+    }
   }
 
   private void electors() {
@@ -141,7 +159,8 @@ final class Checks {
     boolean named = values.isWritten(NodeSettings.NAME);
     NodeName self = named ? values.find(NodeSettings.NAME) : otherwise;
     String thisNode = self + ", this node" + (named ? "" : " as long as node.name is not written");
-    if (self != null && !once.isEmpty() && !once.contains(self) && values.get(NodeSettings.ELECTOR)) {
+    boolean wantsVote = values.get(NodeSettings.ELECTOR) && !values.or(NodeSettings.DISTANT, false);
+    if (self != null && !once.isEmpty() && !once.contains(self) && wantsVote) {
       problems.warning(
           at,
           "cluster.electors does not list " + thisNode + ": write `elector false`, or it waits"

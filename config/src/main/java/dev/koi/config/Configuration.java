@@ -134,6 +134,7 @@ public record Configuration(
    * @param name null: the host's name
    * @param logfile null: /var/log/koi/NAME.log
    * @param zone null: it has no label
+   * @param distant whether it is a copy for disasters
    */
   public record Node(
       @Nullable NodeName name,
@@ -150,7 +151,8 @@ public record Configuration(
       String runDir,
       @Nullable String logfile,
       Guards guards,
-      @Nullable ZoneName zone) {
+      @Nullable ZoneName zone,
+      boolean distant) {
 
     /** The lowest {@code node.priority}. */
     public static final int LOWEST_PRIORITY = -1000;
@@ -162,14 +164,14 @@ public record Configuration(
         String stateDir, String runDir, @Nullable String logfile, Guards guards) {
       this(
           name, elector, runner, port, maintenance, reuseAddress, incrementPort, logLevel, forceRestart,
-          priority, stateDir, runDir, logfile, guards, null);
+          priority, stateDir, runDir, logfile, guards, null, false);
     }
 
     /** The same with another label. */
     public Node inZone(@Nullable ZoneName label) {
       return new Node(
           name, elector, runner, port, maintenance, reuseAddress, incrementPort, logLevel, forceRestart,
-          priority, stateDir, runDir, logfile, guards, label);
+          priority, stateDir, runDir, logfile, guards, label, distant);
     }
 
     /** Whether, with a store, it leads only until an elector that runs services can. */

@@ -40,6 +40,9 @@ public final class InitFile {
     if (options.zone() != null) {
       pair(out, "zone", options.zone().text(), "the nodes of a zone can fail together");
     }
+    if (options.distant()) {
+      pair(out, "distant", "true", "a copy for disasters: no vote, and master only by order");
+    }
     pair(out, "elector", String.valueOf(options.elector()), "takes part in the election");
     pair(out, "runner", String.valueOf(options.runner()), "runs services");
     pair(out, "port", String.valueOf(options.port()), "UDP");

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param lastResortReboot whether the guard may reboot this node
  * @param etcd null: the embedded store
  * @param zone null: the node has no label
+ * @param distant whether it is a copy for disasters
  */
 public record InitOptions(
     @Nullable NodeName name,
@@ -32,7 +33,8 @@ public record InitOptions(
     boolean lastResortReboot,
     @Nullable Etcd etcd,
     TiebreakChoice tiebreak,
-    @Nullable ZoneName zone) {
+    @Nullable ZoneName zone,
+    boolean distant) {
 
   /** Without etcd, a tiebreak or a zone. */
   public InitOptions(
@@ -41,14 +43,14 @@ public record InitOptions(
       boolean lastResortReboot) {
     this(
         name, elector, runner, port, clusterId, transport, voters, secret, profile, folders, lastResortReboot,
-        null, TiebreakChoice.NONE, null);
+        null, TiebreakChoice.NONE, null, false);
   }
 
   /** The same with another label. */
   public InitOptions inZone(@Nullable ZoneName label) {
     return new InitOptions(
         name, elector, runner, port, clusterId, transport, voters, secret, profile, folders, lastResortReboot,
-        etcd, tiebreak, label);
+        etcd, tiebreak, label, distant);
   }
 
   /** Section {@code store}, as it was typed; the loader checks it. */

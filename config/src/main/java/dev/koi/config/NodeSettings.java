@@ -26,6 +26,15 @@ final class NodeSettings {
               + " [zone](../explanation/zones.md).")
           .inPlace();
 
+  static final Setting<Boolean> DISTANT =
+      Setting.of(
+          "node.distant",
+          new Kind.Flag(),
+          "false",
+          "Whether this node is a [copy for disasters](../how-to/disaster-recovery.md): it has no vote,"
+              + " delays no commit, and becomes master only by order.")
+          .inPlace();
+
   static final Setting<Boolean> ELECTOR =
       Setting.of("node.elector", new Kind.Flag(), "true", "Whether it takes part in the election.");
 
@@ -135,6 +144,7 @@ final class NodeSettings {
       List.of(
           NAME,
           ZONE,
+          DISTANT,
           ELECTOR,
           RUNNER,
           PORT,

@@ -68,7 +68,8 @@ final class Setup {
         "/run/koi",
         null,
         new Configuration.Guards(shape.guarded(), null, false, leftovers),
-        machine.zone());
+        machine.zone(),
+        false);
   }
 
   /** Where the others are stands in {@link Transport}: of the daemon only koinode reads the list. */

@@ -20,7 +20,7 @@ final class ZoneCluster {
 
   final GroupCluster cluster;
 
-  /** The labels of a to e, for the daemons that start from now on; "-" is none. */
+  /** The labels from a on, for the daemons that start from now on; "-" is none, "*" marks distant. */
   private final List<String> labels;
 
   /** Two nodes in each of two zones, and the witness in a third. */
@@ -34,7 +34,7 @@ final class ZoneCluster {
         new Shape.Service("db", null, false, Distance.ALL, Shape.Carrier.START, replication);
     cluster =
         new GroupCluster(
-            new Site(5, List.of(service), true, true),
+            new Site(labels.size(), List.of(service), true, true),
             world -> {
               world.configures = settings -> changed.apply(labelled(settings));
               new SimReplication(world.scene, world.nodes, world.network, new Chance(1)).begin();
@@ -47,6 +47,7 @@ final class ZoneCluster {
 
   private Settings labelled(Settings settings) {
     int index = settings.name().text().charAt(0) - 'a';
+    String label = labels.get(index).replace("*", "");
     Configuration c = settings.configuration();
     Configuration.Node n = c.node();
     var node =
@@ -65,7 +66,8 @@ final class ZoneCluster {
             n.runDir(),
             null,
             n.guards(),
-            labels.get(index).equals("-") ? null : new ZoneName(labels.get(index)));
+            label.equals("-") ? null : new ZoneName(label),
+            labels.get(index).endsWith("*"));
     return settings.with(
         new Configuration(node, c.cluster(), c.service(), c.time(), c.fence(), c.groups()),
         settings.keys());

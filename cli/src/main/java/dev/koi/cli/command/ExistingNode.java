@@ -109,6 +109,10 @@ final class ExistingNode {
     }
   }
 
+  void compareDistant(boolean distant) {
+    compare("node.distant", existing.node().distant(), distant);
+  }
+
   void compareAddress(Endpoint own) throws IOException {
     if (!transport().contains(own)) {
       differences.add("cluster.transport lacks " + own.text());

@@ -343,7 +343,8 @@ final class Init implements Callable<Integer>, Documented {
         reboots(),
         etcd == null ? null : new InitOptions.Etcd(etcd, etcdPrefix),
         tiebreak(),
-        label);
+        label,
+        false);
   }
 
   private InitOptions.Voters voters(NodeList nodes, NodeName self) throws NodeList.Mistyped {

@@ -101,6 +101,11 @@ final class JoinCommand implements Callable<Integer>, Documented {
   private boolean noElector;
 
   @Option(
+      names = "--distant",
+      description = "This node is a copy for disasters: no vote, and master only by order.")
+  private boolean distant;
+
+  @Option(
       names = "--replace",
       description = "This node takes the place of a lost node of its name.")
   private boolean replace;
@@ -162,6 +167,9 @@ final class JoinCommand implements Callable<Integer>, Documented {
     if (noRunner && noElector) {
       throw usage("takes --no-runner or --no-elector, not both");
     }
+    if (distant && (noRunner || noElector)) {
+      throw usage("takes --distant without --witness and --no-elector; it has no vote anyway");
+    }
     if (force && ifMissing) {
       throw usage("takes --force or --if-missing, not both");
     }
@@ -181,6 +189,7 @@ final class JoinCommand implements Callable<Integer>, Documented {
       existing.compareCluster(parsed);
       existing.compareNode(self, !noElector, !noRunner, own.port(), folders);
       existing.compareZone(label);
+      existing.compareDistant(distant);
       if (address != null) {
         existing.compareAddress(own);
       }
@@ -211,7 +220,8 @@ final class JoinCommand implements Callable<Integer>, Documented {
             reachable(grant.transport(), Objects.requireNonNull(result.from()));
         files.finish(
             grant, options(grant, request, transport, files.secret(grant), folders), said::add);
-        String role = noElector ? "runner" : noRunner ? "witness" : "voter";
+        String role =
+            distant ? "distant copy" : noElector ? "runner" : noRunner ? "witness" : "voter";
         said.addFirst("joined cluster " + grant.clusterId() + " as " + self + " (" + role + ")");
         if (noRunner && grant.hasFence()) {
           files.passLeadOn();
@@ -219,7 +229,7 @@ final class JoinCommand implements Callable<Integer>, Documented {
         (noRunner ? grant.witnessNotes() : grant.notes())
             .forEach(note -> said.add("warning: " + note));
         said.addAll(NextSteps.start(List.of(file), world));
-        if (grant.electors().size() == 2 && grant.tiebreak() == Tiebreak.NONE) {
+        if (!distant && grant.electors().size() == 2 && grant.tiebreak() == Tiebreak.NONE) {
           said.addAll(
               TiebreakText.guide(
                   "run `koi config set cluster.tiebreak CHOICE` and `koi reconfigure` on both"));
@@ -290,7 +300,8 @@ final class JoinCommand implements Callable<Integer>, Documented {
         false,
         null,
         new TiebreakChoice(grant.tiebreak(), null),
-        label);
+        label,
+        distant);
   }
 
   private void progress(String line) {

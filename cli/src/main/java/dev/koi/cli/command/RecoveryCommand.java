@@ -77,6 +77,11 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
   abstract Intent check(Path stateFolder, @Nullable EtcdConfig etcd)
       throws IOException, Steps.Failed;
 
+  /** Adapts what was checked to the node's role. */
+  Intent forNode(Configuration.Node node, Intent checked) throws Steps.Failed {
+    return checked;
+  }
+
   /** Whether it may replace a store in etcd. */
   boolean overwrites() {
     return false;
@@ -94,6 +99,7 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
       Path folder = Path.of(configuration.node().stateDir());
       Intent intent = check(folder, configuration.cluster().etcd());
       options.yes = yes;
+      intent = forNode(configuration.node(), intent);
       Response refusal = Consent.refusal(intent.question(), options, world);
       if (refusal != null) {
         Steps.message(refusal);
@@ -260,6 +266,28 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
   @CommandLine.Command(name = "force-new-cluster")
   static final class ForceNewCluster extends RecoveryCommand {
 
+    @Option(
+        names = DistantTakeover.FLAG,
+        description =
+            "On a distant node: your word that the main site is off and stays off; needed there"
+                + " without a terminal.")
+    private boolean mainSiteIsOff;
+
+    @Override
+    Intent forNode(Configuration.Node node, Intent checked) throws Steps.Failed {
+      if (!node.distant()) {
+        if (mainSiteIsOff) {
+          throw new Steps.Failed(
+              Refusal.NOT_ELIGIBLE, DistantTakeover.FLAG + " is for a node with node.distant");
+        }
+        return checked;
+      }
+      Intent intent =
+          DistantTakeover.check(steps.ask(Request.of(Command.STATUS)).status(), mainSiteIsOff, world);
+      options.yes = mainSiteIsOff; // --yes alone does not say it
+      return intent;
+    }
+
     ForceNewCluster(Options options, World world) {
       super(RecoveryRequest.Kind.FORCE_NEW_CLUSTER, options, world);
     }
@@ -271,8 +299,10 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
           "Makes this node the only voter. Use it when the quorum is lost for good. It begins a new"
               + " store from this node's copy, which may lack the latest writes. The lost machines"
               + " must be off: if they are only cut off, there will be two clusters and two"
-              + " masters.",
-          "koi force-new-cluster");
+              + " masters. On a distant node it takes over from the main site, and says what is"
+              + " lost.",
+          "koi force-new-cluster",
+          "koi force-new-cluster --main-site-is-off  # on a distant node");
     }
 
     @Override

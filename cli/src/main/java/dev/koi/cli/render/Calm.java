@@ -143,7 +143,8 @@ public final class Calm {
         node.limitations(),
         node.drained(),
         node.maintenance(),
-        node.zone());
+        node.zone(),
+        node.distant());
   }
 
   private static @Nullable String unlessStatus(@Nullable String action) {

@@ -226,7 +226,9 @@ public final class StatusText {
 
   /** What an operator has set for a node, such as {@code " (drained)"}; empty if nothing. */
   static String marks(StatusView.Node node, Look look) {
-    return (node.drained() ? " (drained)" : "") + maintenance(node.maintenance(), look);
+    return (node.distant() ? " (distant)" : "")
+        + (node.drained() ? " (drained)" : "")
+        + maintenance(node.maintenance(), look);
   }
 
   private static String maintenance(StatusView.@Nullable Maintenance maintenance, Look look) {

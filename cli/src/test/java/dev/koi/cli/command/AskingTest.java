@@ -33,11 +33,11 @@ class AskingTest {
           + "\"nodes\":[{\"name\":\"a\",\"id\":\"0a\",\"elector\":true,\"runner\":true,\"state\":\"Slave\","
           + "\"address\":\"10.0.0.1:42012\",\"heardMillis\":0,\"uptimeSeconds\":3600,"
           + "\"version\":\"1.0.0\",\"services\":[],\"paths\":[],\"limitations\":[],"
-          + "\"drained\":false,\"maintenance\":null,\"zone\":null},"
+          + "\"drained\":false,\"maintenance\":null,\"zone\":null,\"distant\":false},"
           + "{\"name\":\"b\",\"id\":\"0b\",\"elector\":true,\"runner\":true,\"state\":\"Master\","
           + "\"address\":\"10.0.0.2:42012\",\"heardMillis\":42,\"uptimeSeconds\":3600,"
           + "\"version\":\"1.0.0\",\"services\":[],\"paths\":[],\"limitations\":[],"
-          + "\"drained\":false,\"maintenance\":null,\"zone\":null}],\"level\":1,\"store\":null"
+          + "\"drained\":false,\"maintenance\":null,\"zone\":null,\"distant\":false}],\"level\":1,\"store\":null"
           + ",\"tiebreak\":null}";
 
   private static final String STATUS = statusWith(0, VIEW);

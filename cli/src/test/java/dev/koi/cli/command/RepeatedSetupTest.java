@@ -77,6 +77,21 @@ class RepeatedSetupTest {
   }
 
   @Test
+  void aDistantNodeMustBeElectorAndRunner() throws Exception {
+    assertThat(koi("join koi1-x --distant --witness").err()).contains("--distant without --witness");
+    koi(INIT);
+    Path file = folder.resolve("koi.conf");
+    String ordinary = Files.readString(file);
+    String path = file.toString();
+    Files.writeString(file, ordinary.replace("node {", "node {\n  distant true"));
+    assertThat(Run.koi("config", "check", "-f", path).err()).doesNotContain("node.distant");
+    Files.writeString(file, Files.readString(file).replace("runner true", "runner false"));
+    Run check = Run.koi("config", "check", "-f", path);
+    assertThat(check.code()).isNotZero();
+    assertThat(check.out() + check.err()).contains("koi.conf:", "node.distant needs `elector true`");
+  }
+
+  @Test
   void initNamesEachDifference() throws Exception {
     koi(INIT);
     Map<Path, String> before = files();

@@ -85,7 +85,8 @@ public final class GroupViews {
               List.of(),
               drained,
               null,
-              null));
+              null,
+              false));
     }
     Verdict verdict = vacant == 0 ? Verdict.OK : Verdict.NO_MASTER;
     return new StatusView(

@@ -52,7 +52,8 @@ class GroupsTextTest {
               List.of(),
               false,
               null,
-              null));
+              null,
+              false));
     }
     StatusView many =
         new StatusView(

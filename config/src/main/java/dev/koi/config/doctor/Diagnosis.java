@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +45,7 @@ public final class Diagnosis {
 
   private final List<Finding> findings = new ArrayList<>();
   private final SortedMap<String, NodeFacts> facts = new TreeMap<>();
+  private final Set<String> distant = new TreeSet<>();
 
   private Diagnosis() {}
 
@@ -56,6 +58,9 @@ public final class Diagnosis {
   public static DoctorReport of(
       StatusView status, Map<String, List<Sample>> samples, Map<String, String> silent) {
     Diagnosis diagnosis = new Diagnosis();
+    status.nodes().stream()
+        .filter(StatusView.Node::distant)
+        .forEach(node -> diagnosis.distant.add(node.name()));
     samples.forEach((node, own) -> diagnosis.facts.put(node, own.getLast().facts()));
     silent.forEach(
         (node, why) ->
@@ -221,7 +226,8 @@ public final class Diagnosis {
             .findFirst()
             .flatMap(item -> Durations.parse(item.value()))
             .orElse(null);
-    if (roundTrip != null && renew != null && roundTrip > renew.toNanos() / 2_000) {
+    boolean carriesLeases = distant.contains(node) == distant.contains(path.to());
+    if (carriesLeases && roundTrip != null && renew != null && roundTrip > renew.toNanos() / 2_000) {
       add(
           "path",
           node,

@@ -72,6 +72,9 @@ public final class FeatureLevel {
   /** Zones count for commits, placement and the verdict: an older leader would ignore them. */
   public static final int ZONES = 5;
 
+  /** A distant node may become master by order: an older leader would take it for any other. */
+  public static final int DISTANT_NODES = 5;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 5;
 

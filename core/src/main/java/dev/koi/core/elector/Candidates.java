@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class Candidates {
 
   private final Situation situation;
+  private final boolean forOrder;
 
   /** Collected once for each group: asking every runner for each candidate is quadratic. */
   private final Map<GroupName, ServiceComparison> comparisons = new TreeMap<>();
@@ -32,7 +33,17 @@ public final class Candidates {
   private final Map<GroupName, Optional<GroupReplicas>> replicas = new TreeMap<>();
 
   public Candidates(Situation situation) {
+    this(situation, false);
+  }
+
+  private Candidates(Situation situation, boolean forOrder) {
     this.situation = situation;
+    this.forOrder = forOrder;
+  }
+
+  /** Judges each node as if an administrator had named it. */
+  public static Candidates forOrder(Situation situation) {
+    return new Candidates(situation, true);
   }
 
   /** Whether it may be master: at best, or if nobody else is left. */
@@ -60,6 +71,7 @@ public final class Candidates {
           Fitness.Stopped _,
           Fitness.Drained _,
           Fitness.Excluded _,
+          Fitness.Distant _,
           Fitness.DataUnfit _,
           Fitness.InMaintenance _ ->
           false;
@@ -146,6 +158,9 @@ public final class Candidates {
     }
     if (group.exclusion() != null) {
       return new Fitness.Excluded(group.exclusion());
+    }
+    if (!forOrder && DistantNodes.needsOrder(situation, peer, name)) {
+      return new Fitness.Distant();
     }
     if (group.replica() != null && !GroupReplicas.isSupported(situation)) {
       return new Fitness.DataUnfit(new Condition.Unsupported());

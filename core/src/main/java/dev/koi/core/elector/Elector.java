@@ -84,6 +84,7 @@ public final class Elector {
   private final SortedMap<GroupName, Optional<Preparation>> preparations = new TreeMap<>();
   private final Placement placement;
   private final ResourceLocks locks;
+  private final @Nullable Peer replacedBy;
   private boolean prepares = true;
 
   // Of the group that is being evaluated.
@@ -110,6 +111,7 @@ public final class Elector {
     this.ground = Ground.of(situation);
     this.placement = new Placement(situation, pending);
     this.locks = new ResourceLocks(situation, pending);
+    this.replacedBy = DistantNodes.inNewStore(situation);
   }
 
   /** For a forecast, in which every script succeeds at once. */
@@ -256,7 +258,10 @@ public final class Elector {
     if (adopts(name, group)) {
       return;
     }
-    if (group.holder() != null) {
+    if (replacedBy != null && !group.manual() && (group.holder() != null || isWanted(at, name))) {
+      changes.add(new Change.Steered(name, true, null));
+      reasons.add(new ElectorReason.StoreReplaced(name, replacedBy.id()));
+    } else if (group.holder() != null) {
       keepOrTake(name, group, group.holder());
     } else if (!isWanted(at, name)) {
       waitsFor = new Obstacle.NotDeclared();

@@ -39,6 +39,8 @@ final class PeerChanges {
       Incarnation run,
       NodeName name,
       @Nullable ZoneName zone,
+      boolean distant,
+      boolean leftStore,
       boolean fresh,
       boolean runner,
       boolean elector,
@@ -52,6 +54,8 @@ final class PeerChanges {
     // By hand: a record's generated equals costs start-up time and is called with every decision.
     boolean isLike(Facts other) {
       return fresh == other.fresh
+          && distant == other.distant
+          && leftStore == other.leftStore
           && backend == other.backend
           && echoes == other.echoes
           && runner == other.runner
@@ -175,6 +179,8 @@ final class PeerChanges {
         peer.card().incarnation(),
         peer.card().name(),
         peer.card().zone(),
+        peer.card().distant(),
+        peer.card().distant() && DistantNodes.inNewStore(at) != null,
         peer.isFresh(at.now(), at.settings().patience()),
         peer.card().runner(),
         peer.card().elector(),

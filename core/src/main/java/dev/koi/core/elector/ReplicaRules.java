@@ -7,6 +7,7 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Condition;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** Applies the decisions of {@link dev.koi.core.replication} to one group, for {@link Elector}. */
@@ -113,7 +115,8 @@ final class ReplicaRules {
             lastResort,
             target,
             group.acceptsLoss(),
-            replicas.lagLimit());
+            replicas.lagLimit(),
+            distant());
     timers =
         new ReplicaTimers(succession.isDecidable() ? since : null, PersistentMap.empty(), null);
     Succession.Outcome outcome = succession.decide(at.now().since(since));
@@ -135,6 +138,14 @@ final class ReplicaRules {
     return outcome;
   }
 
+  /** The distant nodes that are no candidates. */
+  private Set<NodeName> distant() {
+    return at.heard().reporting(name).stream()
+        .filter(peer -> DistantNodes.needsOrder(at, peer, name))
+        .map(peer -> peer.card().name())
+        .collect(Collectors.toSet());
+  }
+
   /** The set that is committed with this grant. */
   ReplicaSet grantedSet(GroupState group, Epoch epoch, Succession.Grant grant) {
     ReplicaSet before = replicas.trusted();
@@ -150,7 +161,7 @@ final class ReplicaRules {
   private boolean mayHaveFullCopy(Replica master) {
     Survey survey = replicas.survey();
     return survey.conditions().keySet().stream()
-        .filter(node -> !node.equals(master))
+        .filter(node -> !node.equals(master) && !distant().contains(node.name()))
         .map(survey::asCandidate)
         .anyMatch(each -> each instanceof Condition.Usable || each instanceof Condition.Pending);
   }

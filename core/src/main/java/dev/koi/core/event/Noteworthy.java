@@ -102,6 +102,7 @@ public final class Noteworthy {
       case ElectorReason.Relocated r -> held(What.RECALLED, r, r.epoch(), r.holder());
       case ElectorReason.MaintenanceExpired r -> held(What.ORDER, r, null, null);
       case ElectorReason.OrdersDropped r -> held(What.ORDER, r, null, null);
+      case ElectorReason.StoreReplaced r -> held(What.ORDER, r, null, null);
       case ElectorReason.TargetReached r -> held(What.ORDER, r, null, r.target());
       case ElectorReason.TargetUnfit r -> held(What.ORDER, r, null, r.target());
       case ElectorReason.ReplicaGranted r -> held(What.GRANTED, r, r.set().epoch(), r.set().master().id());

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param supportedLevel the highest {@link FeatureLevel} that its program supports
  * @param diskFence whether its own fence only takes the shared disks away
  * @param zone null if it has no label
+ * @param distant whether it is a copy for disasters (SAFETY C1, C2)
  */
 public record Card(
     Incarnation incarnation,
@@ -34,7 +35,8 @@ public record Card(
     HighWater highWater,
     int supportedLevel,
     boolean diskFence,
-    @Nullable ZoneName zone) {
+    @Nullable ZoneName zone,
+    boolean distant) {
 
   /** Of a node without a disk fence and a zone. */
   public Card(
@@ -50,7 +52,7 @@ public record Card(
       int supportedLevel) {
     this(
         incarnation, name, elector, runner, priority, version, uptime, machine, highWater,
-        supportedLevel, false, null);
+        supportedLevel, false, null, false);
   }
 
   /** Of a node that supports level 1 only. */
@@ -77,14 +79,21 @@ public record Card(
   Card at(Duration newUptime) {
     return new Card(
         incarnation, name, elector, runner, priority, version, newUptime, machine, highWater, supportedLevel,
-        diskFence, zone);
+        diskFence, zone, distant);
   }
 
   /** The same with another label. */
   public Card inZone(@Nullable ZoneName label) {
     return new Card(
         incarnation, name, elector, runner, priority, version, uptime, machine, highWater, supportedLevel,
-        diskFence, label);
+        diskFence, label, distant);
+  }
+
+  /** The same as a distant node, or as an ordinary one. */
+  public Card withDistant(boolean isDistant) {
+    return new Card(
+        incarnation, name, elector, runner, priority, version, uptime, machine, highWater, supportedLevel,
+        diskFence, zone, isDistant);
   }
 
   public NodeId id() {

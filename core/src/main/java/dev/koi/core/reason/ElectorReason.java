@@ -63,6 +63,9 @@ public sealed interface ElectorReason extends Reason {
   /** The group is removed: manual mode or a move must not apply when it is added again. */
   record OrdersDropped(GroupName group) implements ElectorReason {}
 
+  /** The group enters manual mode, because a distant node has founded a new store (SAFETY C4). */
+  record StoreReplaced(GroupName group, NodeId by) implements ElectorReason {}
+
   /** The node that a person named is master now. */
   record TargetReached(GroupName group, NodeId target) implements ElectorReason {}
 
@@ -216,6 +219,9 @@ public sealed interface ElectorReason extends Reason {
 
     /** The settings of one of its services keep the group from this node. */
     record Excluded(String why) implements Fitness {}
+
+    /** It is a copy for disasters, and no order names it. */
+    record Distant() implements Fitness {}
 
     /** The node is drained. */
     record Drained() implements Fitness {}

@@ -69,6 +69,7 @@ public final class English {
               : "the group is stopped there (koi start " + node + " --group " + group + " starts it)";
       case Fitness.DataUnfit d -> "it " + ReplicationWords.of(d.condition());
       case Fitness.Excluded e -> e.why();
+      case Fitness.Distant _ -> "it is a distant copy, which becomes master only by order";
       case Fitness.Drained _ -> "drained (koi undrain " + node + " ends it)";
       case Fitness.InMaintenance _ -> "in maintenance (koi maintenance off --node " + node + " ends it)";
     };
@@ -214,6 +215,8 @@ public final class English {
       case ElectorReason.Relocated r ->
           "epoch " + r.epoch() + " recalled from " + name(r.holder()) + ": " + relocation(r.why());
       case ElectorReason.MaintenanceExpired _ -> "maintenance ended: the time given with --for is over";
+      case ElectorReason.StoreReplaced r ->
+          "given up: the distant node " + name(r.by()) + " has taken over with a new store";
       case ElectorReason.OrdersDropped _ -> "manual mode and pending move dropped: the group was removed";
       case ElectorReason.TargetReached t -> name(t.target()) + " holds the lease, as requested";
       case ElectorReason.TargetUnfit t ->

@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param durable the record as it is on disk
  * @param interval between two monitoring calls
  * @param clusterMembers the store's members and the nodes that joined; empty if they are not known
+ * @param distant whether this node is a copy for disasters
  */
 public record ReplicaConditions(
     @Nullable ReplicatedService service,
@@ -30,10 +31,11 @@ public record ReplicaConditions(
     DataRecord durable,
     Duration interval,
     SortedSet<NodeName> clusterMembers,
-    WallTime wall) {
+    WallTime wall,
+    boolean distant) {
 
   /**
-   * The time of day, for the schedule of backups.
+   * The time of day, for the schedule of backups and for what a distant node says it lacks.
    *
    * @param seconds since 1970
    * @param zoneOffset of the local time, in seconds

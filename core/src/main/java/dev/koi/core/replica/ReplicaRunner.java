@@ -60,6 +60,7 @@ public final class ReplicaRunner {
   private final ScriptSlot slot = new ScriptSlot(outputs::add, ScriptSlot.FIRST_ID);
   private final BackupRunner backups = new BackupRunner(outputs::add);
   private final LagMeter lag = new LagMeter();
+  private final MasterContact contact = new MasterContact();
   private final LocalData data;
   private final RetryTimer finals = new RetryTimer();
   private final RetryTimer follows = new RetryTimer();
@@ -141,6 +142,9 @@ public final class ReplicaRunner {
   public void replied(Message.PositionReply reply) {
     if (reply.nonce() == LagMeter.NONCE) {
       lag.masterIsAt(reply.position());
+      if (following != null && at != null) {
+        contact.masterIsAt(following.master().name(), reply.position(), at.wall().seconds());
+      }
     } else if (following != null && reply.nonce() == nonce && !masterAnswered) {
       masterAnswered = true;
       data.record(data.record().masterIsAt(reply.position()));
@@ -491,6 +495,7 @@ public final class ReplicaRunner {
         }
         Position position = result.position();
         if (following != null && position != null) {
+          contact.standbyIsAt(position);
           lag.monitored(
               position, Objects.requireNonNullElse(result.readable(), position), c.interval(), now);
         }
@@ -706,7 +711,7 @@ public final class ReplicaRunner {
             settings.syncReplicas(),
             settings.blockWithoutStandbys() || settings.otherZone() == OtherZone.REQUIRE,
             settings.has(ReplicaAction.SYNC),
-            settings.promotable() && settings.synchronous(),
+            settings.promotable() && settings.synchronous() && !at.distant(),
             settings.maxFailoverLag(),
             settings.otherZone()),
         state,
@@ -747,6 +752,15 @@ public final class ReplicaRunner {
     }
     if (service != null) {
       all.addAll(backups.problems(service.spec().name()));
+    }
+    boolean cutOff = at != null && at.distant() && at.group() == null && master == null;
+    String loss = at != null && cutOff ? contact.loss(at.wall().seconds()) : null;
+    if (service != null && loss != null) {
+      all.add(
+          ServiceProblem.of(
+              ProblemKind.DISTANT_COPY_CUT_OFF
+                  .of(service.spec().name() + ": " + loss, "nothing, if the main site will return")
+                  .ofService(service.spec().name())));
     }
     return all;
   }

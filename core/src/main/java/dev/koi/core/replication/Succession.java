@@ -21,6 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param acceptsLoss whether {@code --accept-data-loss} was given
  * @param lagLimit with the last known position of the master; null unless replication is
  *     asynchronous
+ * @param distant the nodes whose answers are not worth any delay (SAFETY C1)
  */
 public record Succession(
     Survey survey,
@@ -29,9 +30,10 @@ public record Succession(
     Set<Replica> lastResort,
     @Nullable Replica target,
     boolean acceptsLoss,
-    @Nullable LagLimit lagLimit) {
+    @Nullable LagLimit lagLimit,
+    Set<NodeName> distant) {
 
-  /** For a synchronous group. */
+  /** For a synchronous group without distant nodes. */
   public Succession(
       Survey survey,
       HeardReplicas heard,
@@ -39,7 +41,7 @@ public record Succession(
       Set<Replica> lastResort,
       @Nullable Replica target,
       boolean acceptsLoss) {
-    this(survey, heard, candidates, lastResort, target, acceptsLoss, null);
+    this(survey, heard, candidates, lastResort, target, acceptsLoss, null, Set.of());
   }
 
   /**
@@ -125,7 +127,7 @@ public record Succession(
     if (!isDecidable()) {
       return new Wait(blocker(), null);
     }
-    List<NodeName> pending = survey.pending();
+    List<NodeName> pending = nearby(survey.pending());
     // With a quorum and the last master's answer, a further answer changes nothing for a named
     // target.
     boolean complete =
@@ -133,7 +135,7 @@ public record Succession(
             && (pending.isEmpty()
                 || (target != null && survey.ofLastMaster() instanceof Condition.Usable));
     if (!complete && waited.compareTo(WAIT_FOR_REST) < 0) {
-      List<NodeName> missing = survey.missing().stream().map(Survey.Entry::node).toList();
+      List<NodeName> missing = nearby(survey.missing().stream().map(Survey.Entry::node).toList());
       List<NodeName> awaited = pending.isEmpty() ? missing : pending;
       if (!awaited.isEmpty()) {
         return new Wait(new Blocker.Collecting(awaited), WAIT_FOR_REST);
@@ -141,6 +143,10 @@ public record Succession(
     }
     boolean patient = waited.compareTo(WAIT_FOR_MOVE) < 0;
     return target == null ? highest(patient) : named(target, patient);
+  }
+
+  private List<NodeName> nearby(List<NodeName> nodes) {
+    return nodes.stream().filter(node -> !distant.contains(node)).toList();
   }
 
   private Outcome highest(boolean patient) {

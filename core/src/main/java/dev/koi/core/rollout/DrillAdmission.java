@@ -201,6 +201,7 @@ public final class DrillAdmission {
             groups,
             Set.of(),
             new TreeSet<>(),
+            List.of(),
             at,
             at.settings().patience(),
             at.now());

@@ -114,7 +114,8 @@ final class RestoreRollout {
     boolean ready =
         replica != null
             && replica.answer() != null
-            && Candidates.mayServe(new Candidates(turn.at).fitnessApartFromData(on.peer(), group));
+            && Candidates.mayServe(
+                Candidates.forOrder(turn.at).fitnessApartFromData(on.peer(), group));
     GroupHealth found = GroupHealth.of(turn.at, group, on.peer());
     if (found.state() == GroupHealth.State.FAILED) {
       turn.fail(new RolloutFailure.ServiceFailed(name, group, found.why()));

@@ -2,6 +2,7 @@ package dev.koi.core.rollout;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.elector.DistantNodes;
 import dev.koi.core.elector.Forecast;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
@@ -139,6 +140,7 @@ final class RolloutTurn {
             peer ->
                 peer.card().runner()
                     && !agreed.group(group).isHeldBy(peer.id())
+                    && !DistantNodes.needsOrder(at, peer, group)
                     && !agreed.wish(group, peer.id()).stopped()
                     && !agreed.spec().drained().contains(peer.id()))
         .toList();

@@ -1,5 +1,6 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.elector.DistantNodes;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
@@ -30,6 +31,7 @@ final class StandbyCautions {
     List<Peer> standbys =
         at.heard().reporting(group).stream()
             .filter(peer -> GroupHealth.runs(at, group, peer))
+            .filter(peer -> !DistantNodes.needsOrder(at, peer, group))
             .filter(peer -> !at.agreed().group(group).isHeldBy(peer.id()))
             .toList();
     List<Peer> healthy =

@@ -70,6 +70,9 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
 
     record ElectorsMissing(int heard, int known) implements Cause {}
 
+    /** A member without a vote, such as a distant copy, is silent since before this node's memory. */
+    record LearnerMissing(NodeName node) implements Cause {}
+
     /** The quorum needs both of two electors, and at least one of them also runs services. */
     record TwoElectors() implements Cause {}
 
@@ -202,6 +205,7 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
    * @param promoted the groups whose holder is known to be promoted
    * @param replaced silent nodes that were removed, or whose name another node has taken over
    * @param faulty nodes with a problem that endangers a failover
+   * @param unknownLearners the store's members without a vote of which nothing was heard
    * @param situation null unless the observer leads
    * @param patience how long a node may be silent
    */
@@ -213,6 +217,7 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
       Set<GroupName> promoted,
       Set<NodeId> replaced,
       SortedSet<NodeId> faulty,
+      List<NodeName> unknownLearners,
       @Nullable Situation situation,
       Duration patience,
       Moment now) {}
@@ -286,6 +291,7 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
     if (electors.heard() != electors.known()) {
       causes.add(new Cause.ElectorsMissing(electors.heard(), electors.known()));
     }
+    facts.unknownLearners().forEach(node -> causes.add(new Cause.LearnerMissing(node)));
     List<Peer> runners =
         facts.heard().fresh(facts.now(), facts.patience()).stream()
             .filter(p -> p.card().runner())

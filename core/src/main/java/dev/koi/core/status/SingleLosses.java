@@ -5,6 +5,7 @@ import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Candidates;
+import dev.koi.core.elector.DistantNodes;
 import dev.koi.core.elector.Forecast;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
@@ -121,7 +122,9 @@ final class SingleLosses {
     SortedMap<NodeId, Fitness> standbys = new TreeMap<>();
     for (Peer peer : Groups.concerned(agreed, group, facts.heard())) {
       GroupReport report = peer.group(group);
-      boolean excluded = report != null && report.exclusion() != null;
+      boolean excluded =
+          (report != null && report.exclusion() != null)
+              || DistantNodes.needsOrder(at, peer, group);
       // A package is run only where it was asked for.
       boolean notRun =
           Groups.isRunByCommand(agreed, group) && agreed.spec().wish(group, peer.id()).stopped();

@@ -44,7 +44,8 @@ final class ZoneLosses {
 
   /** The {@code movable} groups are those that survive the loss of their master. */
   static List<Cause> of(Assessment.Facts facts, Situation at, List<GroupName> movable) {
-    List<Zone> zones = Zone.all(facts.heard(), facts.replaced());
+    List<Zone> zones = new ArrayList<>(Zone.all(facts.heard(), facts.replaced()));
+    zones.removeIf(zone -> zone.nodes().stream().allMatch(peer -> peer.card().distant()));
     if (facts.agreed().level() < FeatureLevel.ZONES) {
       return zones.isEmpty() ? List.of() : List.of(new Cause.ZonesInactive());
     }
@@ -53,7 +54,7 @@ final class ZoneLosses {
       losses.findUnlabelled();
     }
     for (Zone zone : zones) {
-      if (zone.nodes().size() > 1) {
+      if (zone.nodes().size() > 1 && !losses.isMainSite(zone)) {
         losses.loseVoters(zone);
         losses.loseMasters(zone, movable);
       }
@@ -61,10 +62,20 @@ final class ZoneLosses {
     return losses.causes;
   }
 
+  /** Whether the zone has all ordinary runners, and a distant node elsewhere covers its loss. */
+  private boolean isMainSite(Zone zone) {
+    List<Peer> outside =
+        facts.heard().peers().values().stream()
+            .filter(peer -> peer.card().runner() && !facts.replaced().contains(peer.id()))
+            .filter(peer -> !zone.name().equals(peer.card().zone()))
+            .toList();
+    return !outside.isEmpty() && outside.stream().allMatch(peer -> peer.card().distant());
+  }
+
   private void findUnlabelled() {
     List<NodeName> names =
         facts.heard().fresh(facts.now(), facts.patience()).stream()
-            .filter(peer -> peer.card().zone() == null)
+            .filter(peer -> peer.card().zone() == null && !peer.card().distant())
             .map(peer -> peer.card().name())
             .sorted()
             .toList();

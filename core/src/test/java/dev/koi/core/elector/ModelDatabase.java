@@ -43,6 +43,7 @@ final class ModelDatabase {
 
   /** Its settings keep it from acknowledging writes. */
   boolean barred;
+  boolean distant;
 
   /** Its label; null if it has none. */
   ZoneName zone;
@@ -168,7 +169,7 @@ final class ModelDatabase {
             policy.syncReplicas(),
             policy.blocks(),
             policy.hasSyncScript(),
-            !barred,
+            !barred && !distant,
             policy.maxLag(),
             policy.otherZone());
     Long lag = source == null ? null : position().lagBehind(source.position());

@@ -52,6 +52,7 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.UUID;
 
 /**
  * A leader, which is no data node, and the replicas of group db. A step takes 50 ms and commits
@@ -72,6 +73,7 @@ import java.util.TreeSet;
  *   b prepare ready|waiting|failed | b replays | waive | failback b    prepare has a time-out of 3 s
  *   zones ab cd [require|off]    a and b are in one zone, c and d in another; at feature level 5
  *   b zone NAME|none       its label changes
+ *   b distant | b takes-over    it is a copy for disasters; it leads a store of its own
  *   show | +MS
  * </pre>
  */
@@ -98,6 +100,7 @@ final class ReplicatedCluster {
   private ElectorSettings settings = settings(RestoreGuard.NONE);
   private Agreed snapshot;
   private final List<Change> log = new ArrayList<>();
+  private final List<Replica> takenOver = new ArrayList<>();
   private final List<String> said = new ArrayList<>();
   private PendingChanges pending = new PendingChanges();
   private GroupScheduler scheduler = new GroupScheduler();
@@ -301,6 +304,8 @@ final class ReplicatedCluster {
               new PrepareAnswer(PrepareAnswer.State.valueOf(w[2].toUpperCase(Locale.ROOT)), w[2]);
       case "zone" -> node.zone = w[2].equals("none") ? null : new ZoneName(w[2]);
       case "barred" -> node.barred = true;
+      case "distant" -> node.distant = true;
+      case "takes-over" -> takenOver.add(node.replica);
       case "wipe" -> node.wipe(Integer.parseInt(w[2]));
       case "has" -> {
         for (int i = 0; i < Integer.parseInt(w[2]); i++) {
@@ -451,8 +456,13 @@ final class ReplicatedCluster {
                 uptime,
                 Subject.machine(name),
                 HighWater.NONE)
-            .inZone(node.zone);
-    Seat seat = new Seat(Cast.node(name).uuid(), Subject.STORE, true);
+            .inZone(node.zone)
+            .withDistant(node.distant);
+    UUID member = Cast.node(name).uuid();
+    Seat seat =
+        takenOver.contains(node.replica)
+            ? new Seat(member, member, true, 1)
+            : new Seat(member, Subject.STORE, true);
     Claim claim = new Claim.Following(settings.self());
     Heartbeat beat =
         new Heartbeat(card, claim, null, List.of(), Duration.ZERO, List.of(), millis, millis, seat);

@@ -55,6 +55,7 @@ class ReplicatedLossTest {
             groups,
             Set.of(),
             new TreeSet<>(),
+            List.of(),
             at,
             at.settings().patience(),
             at.now());

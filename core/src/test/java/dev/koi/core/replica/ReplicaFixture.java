@@ -57,6 +57,7 @@ abstract class ReplicaFixture {
   @Nullable GroupState group;
   Epoch held = Epoch.NONE;
   TreeSet<NodeName> members = new TreeSet<>(List.of(A.name(), B.name(), new NodeName("c")));
+  boolean distant;
   ServiceOptions.Replicated settings =
       new ServiceOptions.Replicated(1, false, List.of(ReplicaAction.values()));
   ReplicaFacts facts = ReplicaFacts.NONE;
@@ -176,7 +177,8 @@ abstract class ReplicaFixture {
                   Duration.ofSeconds(1),
                   members,
                   new ReplicaConditions.WallTime(
-                      seconds + now.since(Moment.ofMillis(0)).toSeconds(), 0)),
+                      seconds + now.since(Moment.ofMillis(0)).toSeconds(), 0),
+                  distant),
               now);
       outputs.addAll(fresh);
       for (ReplicaOutput output : fresh) {

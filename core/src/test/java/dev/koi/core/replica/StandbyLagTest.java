@@ -57,6 +57,22 @@ class StandbyLagTest extends ReplicaFixture {
   }
 
   @Test
+  void aDistantNodeWithoutALeaderSaysWhatItLacks() {
+    distant = true;
+    follow(2);
+    monitor(130, "100");
+    assertThat(report().policy().mayAcknowledge()).isFalse();
+    now = now.plus(Duration.ofSeconds(3));
+    step();
+    assertThat(runner.problems()).as("while it hears a leader").isEmpty();
+    group = null;
+    step();
+    assertThat(runner.problems().getFirst().text())
+        .containsPattern("the master b last answered at 1970-01-01T00:00:0.Z, with position 130")
+        .contains("This copy is at 100, which is 30 behind");
+  }
+
+  @Test
   void aLagOfHoursStaysAccurate() {
     follow(2);
     monitor(100, "100");

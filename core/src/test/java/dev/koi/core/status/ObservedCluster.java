@@ -110,6 +110,7 @@ final class ObservedCluster {
             promoted,
             replaced,
             faulty,
+            List.of(),
             leads ? situation(heard) : null,
             PATIENCE,
             NOW));

@@ -25,7 +25,7 @@ import java.util.function.Consumer;
 
 /**
  * On the leader: makes a node that joined a learner, then a voter, and forgets members that were
- * removed.
+ * removed. A distant node stays a learner, or becomes one again (SAFETY C1).
  */
 final class MemberAdmission {
 
@@ -48,6 +48,7 @@ final class MemberAdmission {
     for (NodeName name : pending) {
       admit(name, member, now);
     }
+    withdrawVotes(member, pending);
     Set<NodeName> names = member.memberNames();
     for (JoinedNode node : records.nodes()) {
       if (node.voter() && !names.contains(node.name()) && !pending.contains(node.name())) {
@@ -69,7 +70,13 @@ final class MemberAdmission {
     MemberId id = new MemberId(name, seat.member());
     Members members = member.raft().members();
     Set<NodeName> names = member.memberNames();
-    if (members.isVoter(id)) {
+    boolean distant = peer.card().distant();
+    if (distant && members.isVoter(id)) {
+      if (isMainSiteComplete(new JoinRecords(member.state().store()).pending())) {
+        // It is still pending, so it returns as a learner.
+        member.consensus().change(new MembersChange.Remove(id), _ -> {}, now);
+      }
+    } else if (distant ? members.isLearner(id) : members.isVoter(id)) {
       record(member, JoinRecords.clearPending(name));
     } else if (members.isLearner(id)) {
       member.consensus().change(new MembersChange.Promote(id), fate -> promoted(name, fate), now);
@@ -77,6 +84,28 @@ final class MemberAdmission {
       // A member of this name with another id is replaced like one that lost its disk.
       member.consensus().change(new MembersChange.AddLearner(id), _ -> {}, now);
     }
+  }
+
+  /** Marks the distant voters as pending, which lets {@link #admit} add them anew. */
+  private void withdrawVotes(Member member, List<NodeName> pending) {
+    for (MemberId voter : member.raft().members().voters()) {
+      NodeName name = voter.name();
+      if (isDistant(name) && !pending.contains(name) && isMainSiteComplete(pending)) {
+        diary.info("Node " + name + " is a distant copy, and gives up its vote");
+        record(member, JoinRecords.setPending(name));
+      }
+    }
+  }
+
+  /** Whether an ordinary runner leads, and no ordinary node still waits for its vote. */
+  private boolean isMainSiteComplete(List<NodeName> pending) {
+    return cluster.self().isRunner()
+        && !cluster.self().isDistant()
+        && pending.stream().allMatch(this::isDistant);
+  }
+
+  private boolean isDistant(NodeName name) {
+    return cluster.heard().named(name.text()).filter(peer -> peer.card().distant()).isPresent();
   }
 
   private void promoted(NodeName name, Fate<Void> fate) {

@@ -51,7 +51,7 @@ final class MemberDesk implements MemberCommands {
       case MEMBER_LIST -> reply.with(Response.members(view(now)));
       case MEMBER_ADD -> add(name, heard, now, reply);
       case MEMBER_REMOVE -> remove(name, now, reply);
-      case MEMBER_PROMOTE -> promote(name, now, reply);
+      case MEMBER_PROMOTE -> promote(name, heard, now, reply);
       case MEMBER_TRANSFER -> transfer(request.node(), now, reply);
       default -> throw new IllegalStateException(request.command().word() + " is not about members");
     }
@@ -118,10 +118,16 @@ final class MemberDesk implements MemberCommands {
         });
   }
 
-  private void promote(String name, Moment now, Reply reply) {
+  private void promote(String name, Heard heard, Moment now, Reply reply) {
     Optional<MemberId> found = named(name);
     if (found.isEmpty()) {
       unknown(name, reply);
+    } else if (heard.called(found.get().name()).stream().anyMatch(peer -> peer.card().distant())) {
+      refuse(
+          reply,
+          Refusal.NOT_ELIGIBLE,
+          name + " is a distant copy, which has no vote\nnext: run `koi config set node.distant false` and"
+              + " `koi reconfigure` there");
     } else {
       change(new MembersChange.Promote(found.get()), name + " votes", now, reply);
     }

@@ -147,7 +147,12 @@ public final class Self {
         highWater,
         settings.supportedLevel(),
         hasDiskFence(),
-        configuration().node().zone());
+        configuration().node().zone(),
+        isDistant());
+  }
+
+  public boolean isDistant() {
+    return configuration().node().distant();
   }
 
   public boolean hasDiskFence() {

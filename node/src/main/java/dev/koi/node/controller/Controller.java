@@ -424,10 +424,13 @@ public final class Controller {
   }
 
   private void yieldLead(Situation at) {
-    if (self.configuration().node().yieldsLead()) {
-      Peer next = yielding.successor(at, agreement::isReadyToLead);
+    boolean distant = self.isDistant();
+    if (distant || self.configuration().node().yieldsLead()) {
+      Peer next =
+          yielding.successor(at, peer -> !(distant && peer.card().distant()) && agreement.isReadyToLead(peer));
       if (next != null) {
-        diary.info(next.card().name() + " takes over as leader: this node is only a witness");
+        String role = distant ? "a distant copy" : "only a witness";
+        diary.info(next.card().name() + " takes over as leader: this node is " + role);
         agreement.letLead(next);
       }
     }

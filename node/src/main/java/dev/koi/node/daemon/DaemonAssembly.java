@@ -5,6 +5,7 @@ import dev.koi.core.agreed.DurableState;
 import dev.koi.core.bully.PromiseBook;
 import dev.koi.core.event.What;
 import dev.koi.core.handover.HandoverState;
+import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Happening;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
@@ -214,7 +215,12 @@ final class DaemonAssembly {
     identities = peers.identities();
     state = new ClusterState(self, ports.clock(), links, memory, agreement, peers);
     links.observeRoundTrips(
-        (peer, took) -> delays.roundTrip(state.heard().peer(peer), took, ports.clock().now()));
+        (id, took) -> {
+          Peer peer = state.heard().peer(id);
+          if (peer != null && peer.card().distant() == self.isDistant()) { // no lease needs that link
+            delays.roundTrip(peer, took, ports.clock().now());
+          }
+        });
     leases = new LeaseService(post, confirmer);
     heartbeats =
         new HeartbeatExchange(self, post, links, state, peers, agreement, confirmer, store);

@@ -23,8 +23,16 @@ record LiveClusterMembers(Self self, ClusterState state, Backend store, Links li
 
   @Override
   public String peers(GroupName group, Moment now) {
+    return groupPeers(now).describe(group, now);
+  }
+
+  @Override
+  public String distantAddresses(GroupName group, Moment now) {
+    return groupPeers(now).distantAddresses(group);
+  }
+
+  private GroupPeers groupPeers(Moment now) {
     NodeName own = self.settings().name();
-    return new GroupPeers(own, state.agreed(), names(), state.heard(), links.paths(now))
-        .describe(group, now);
+    return new GroupPeers(own, state.agreed(), names(), state.heard(), links.paths(now));
   }
 }

@@ -105,6 +105,7 @@ final class LogLevels {
           ElectorReason.Relocated _,
           ElectorReason.MaintenanceExpired _,
           ElectorReason.OrdersDropped _,
+          ElectorReason.StoreReplaced _,
           ElectorReason.TargetReached _ ->
           Level.INFO;
     };

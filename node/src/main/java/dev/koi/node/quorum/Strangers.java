@@ -31,7 +31,7 @@ public final class Strangers {
             c.highWater(),
             c.supportedLevel());
     return new Heartbeat(
-        card.inZone(c.zone()),
+        card.inZone(c.zone()).withDistant(c.distant()),
         new Claim.Listening(),
         null,
         List.of(),

@@ -208,7 +208,17 @@ public final class StoreRecovery {
       throw new IOException(
           "this node has no copy of the store; use another node, or `koi restore`");
     }
-    found(building, own, own.members().electors(), _ -> true);
+    // A learner that came by `koi join` is distant, or was about to vote. It is admitted as before.
+    JoinRecords joined = new JoinRecords(own.image().store());
+    Stream<NodeName> learners =
+        own.members().learners().stream()
+            .map(MemberId::name)
+            .filter(name -> joined.node(name) != null);
+    found(
+        building,
+        own,
+        Stream.concat(own.members().electors().stream(), learners).distinct().toList(),
+        _ -> true);
     log.accept(
         "Began a new store from this node's log up to entry " + own.last() + ", with one voter");
   }

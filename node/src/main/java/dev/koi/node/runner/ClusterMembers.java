@@ -13,4 +13,7 @@ public interface ClusterMembers {
 
   /** See {@link GroupPeers#describe}. */
   String peers(GroupName group, Moment now);
+
+  /** See {@link GroupPeers#distantAddresses}. */
+  String distantAddresses(GroupName group, Moment now);
 }

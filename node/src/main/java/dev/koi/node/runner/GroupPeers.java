@@ -29,6 +29,7 @@ public record GroupPeers(
     NodeName self, Agreed agreed, Collection<NodeName> members, Heard heard, List<Path> paths) {
 
   static final String VARIABLE = "KOI_PEERS";
+  static final String DISTANT_VARIABLE = "KOI_DISTANT_ADDRESSES";
 
   /** Shorter than the life of a learned path, so that a silent node's addresses go all at once. */
   private static final Duration SILENCE = Duration.ofSeconds(30);
@@ -65,5 +66,23 @@ public record GroupPeers(
         .filter(node -> !node.getKey().equals(self) && (spec == null || spec.allows(node.getKey())))
         .map(node -> node.getKey().text() + "=" + String.join(",", node.getValue()))
         .collect(Collectors.joining(" "));
+  }
+
+  /**
+   * The addresses of the distant nodes that no move of the group names. One that an ordinary node has
+   * too, as behind NAT, is left out.
+   */
+  public String distantAddresses(GroupName group) {
+    SortedSet<String> distant = new TreeSet<>();
+    SortedSet<String> others = new TreeSet<>();
+    for (Path path : paths) {
+      Peer peer = heard.peer(path.peer());
+      if (peer != null && path.origin() != Path.Origin.MULTICAST) {
+        boolean unneeded = peer.card().distant() && !peer.id().equals(agreed.group(group).target());
+        (unneeded ? distant : others).add(AddressText.of(path.address().getAddress()));
+      }
+    }
+    distant.removeAll(others);
+    return String.join(" ", distant);
   }
 }

@@ -1,5 +1,6 @@
 package dev.koi.node.runner;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GrantScope;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
@@ -187,12 +188,13 @@ final class GroupWorker implements WorkerState {
             new EarlyProbes(scripts),
             () -> orders == null ? 0 : orders.level(),
             this::leaseWaitMillis,
-            this::peerVariables);
+            this::peerVariables,
+            this::distantVariables);
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
     this.replication =
         new ReplicaWorker(self, group, post, memory, diary, launching, members, ports.clock());
-    this.ties = new ReplicaTies(group, standbys, diary);
+    this.ties = new ReplicaTies(group, standbys, diary, this::isDistantTooEarly);
     this.durableData = memory.durableData(group);
     this.earlier = new Inheritance(before, now);
     this.shelf = new Shelf(diary);
@@ -226,8 +228,16 @@ final class GroupWorker implements WorkerState {
     return granted == null ? 0 : granted.timing().electorWait().toMillis();
   }
 
+  private Map<String, String> distantVariables(Moment now) {
+    return replication.distantVariables(now);
+  }
+
   long serial() {
     return serial;
+  }
+
+  private boolean isDistantTooEarly() {
+    return self.isDistant() && orders != null && orders.level() < FeatureLevel.DISTANT_NODES;
   }
 
   ReplicaRunner replica() {

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -36,7 +37,8 @@ record Launching(
     EarlyProbes probes,
     IntSupplier featureLevel,
     LongSupplier leaseWaitMillis,
-    BiFunction<ServiceName, Moment, Map<String, String>> peers) {
+    BiFunction<ServiceName, Moment, Map<String, String>> peers,
+    Function<Moment, Map<String, String>> distant) {
 
   /** With {@code fence}, a package's promote calls the script's {@code fence} before its {@code start}. */
   void act(
@@ -88,6 +90,9 @@ record Launching(
     }
     if (l.action() == Action.STATUS || l.action() == Action.START || l.action() == Action.PROMOTE) {
       environment.putAll(peers.apply(l.service(), now));
+    }
+    if (l.action() == Action.DEMOTE) {
+      environment.putAll(distant.apply(now));
     }
     if (l.action() == Action.PROMOTE) {
       environment.putAll(replica.promoteVariables(l.service()));

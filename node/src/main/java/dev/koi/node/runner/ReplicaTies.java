@@ -1,5 +1,6 @@
 package dev.koi.node.runner;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.problem.ProblemKind;
@@ -9,19 +10,30 @@ import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.StandbyOf;
 import dev.koi.node.events.Diary;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What {@code standby_of} and {@code promotable} in a group's services hold against this node. */
 final class ReplicaTies {
+  private static final String NEEDS_LEVEL =
+      "a distant node can become master only from feature level " + FeatureLevel.DISTANT_NODES;
+
   private final GroupName group;
   private final Function<GroupName, StandbyState> standbys;
   private final Diary diary;
+  private final BooleanSupplier distantTooEarly;
   private List<StandbyOf> rules = List.of();
   private boolean promotable = true;
 
-  ReplicaTies(GroupName group, Function<GroupName, StandbyState> standbys, Diary diary) {
+  /** With {@code distantTooEarly}, the leader may not know what {@code node.distant} means. */
+  ReplicaTies(
+      GroupName group,
+      Function<GroupName, StandbyState> standbys,
+      Diary diary,
+      BooleanSupplier distantTooEarly) {
+    this.distantTooEarly = distantTooEarly;
     this.group = group;
     this.standbys = standbys;
     this.diary = diary;
@@ -71,10 +83,19 @@ final class ReplicaTies {
    * it moves.
    */
   @Nullable String exclusion(boolean runsHere) {
+    if (distantTooEarly.getAsBoolean()) {
+      return NEEDS_LEVEL;
+    }
     return promotable ? objection(runsHere) : "it is never promoted (promotable false)";
   }
 
   List<ServiceProblem> problems() {
+    if (distantTooEarly.getAsBoolean()) {
+      return List.of(
+          ServiceProblem.of(
+              ProblemKind.UPGRADE_NOT_FINALIZED.of(
+                  NEEDS_LEVEL, "upgrade every node, then run `koi upgrade finalize`")));
+    }
     return rules.stream().anyMatch(rule -> rule.group().equals(group))
         ? List.of(
             ServiceProblem.of(

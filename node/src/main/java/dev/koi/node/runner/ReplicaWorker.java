@@ -22,6 +22,7 @@ import dev.koi.core.runner.RunnerSettings;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.ReplicaAction;
+import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.tenure.Tenure;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
@@ -130,9 +131,10 @@ final class ReplicaWorker {
             memory.durableData(group),
             Objects.requireNonNullElse(own, at.settings().statusInterval()),
             held(at.tenure()).equals(Epoch.NONE) ? new TreeSet<>() : members.names(),
-            service == null || service.settings().backups() == null
+            service == null || (service.settings().backups() == null && !self.isDistant())
                 ? ReplicaConditions.WallTime.UNUSED
-                : wallTime());
+                : wallTime(),
+            self.isDistant());
     RunnerInput input = null;
     List<ReplicaOutput> outputs;
     do {
@@ -229,6 +231,12 @@ final class ReplicaWorker {
     return Map.of(GroupPeers.VARIABLE, members.peers(group, now));
   }
 
+  /** For {@code demote}, which must not wait for these nodes (SAFETY C1). */
+  Map<String, String> distantVariables(Moment now) {
+    String addresses = found.isEmpty() ? "" : members.distantAddresses(group, now);
+    return addresses.isEmpty() ? Map.of() : Map.of(GroupPeers.DISTANT_VARIABLE, addresses);
+  }
+
   private @Nullable ServiceProblem whyUnsupported(int level) {
     String text =
         found.getFirst().spec().name() + " cannot be promoted: a replicated service needs ";
@@ -275,6 +283,15 @@ final class ReplicaWorker {
       all.add(unsupported);
     } else if (found.getFirst().settings().isComplete()) {
       all.addAll(runner.problems());
+    }
+    ServiceOptions.Replicated settings = found.getFirst().settings();
+    if (self.isDistant() && !settings.has(ReplicaAction.SYNC) && settings.syncReplicas() > 0) {
+      all.add(
+          problem(
+              ProblemKind.SERVICE_MISCONFIGURED,
+              found.getFirst().spec().name()
+                  + " counts the acknowledgements of this distant node too, so a failover needs it",
+              "make the service asynchronous, or leave this node out of the group's `runners`"));
     }
     return all;
   }

@@ -48,6 +48,10 @@ public final class LostQuorum {
       return null;
     }
     NodeName self = cluster.self().settings().name();
+    if (cluster.self().isDistant()) {
+      return "If the main site is lost, make sure that it stays off, and run `koi force-new-cluster`"
+          + " on %s (docs/how-to/disaster-recovery.md)".formatted(self);
+    }
     PairView pair = PairView.of(member.id(), member.raft());
     MemberId peer = pair.isActive() ? pair.peer() : null;
     if (peer != null) {

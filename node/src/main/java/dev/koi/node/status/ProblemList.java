@@ -141,6 +141,10 @@ final class ProblemList {
   }
 
   private Problem cause(GroupName group, Obstacle obstacle, Moment now) {
+    if (obstacle instanceof Obstacle.Manual && DistantProblems.isReplaced(cluster, now)) {
+      return Problem.of(
+          ProblemKind.GROUP_NO_MASTER, "the distant site has taken over", null, DistantProblems.REJOIN);
+    }
     String command = resumption(group, obstacle);
     if (command != null) {
       String text = English.of(obstacle, id -> cluster.nameOf(id).text());

@@ -210,6 +210,14 @@ public final class ReplicaProblems {
       return Problem.of(
           ProblemKind.GROUP_NO_MASTER, but + "is drained", null, "run `koi undrain " + node + "`");
     }
+    if (peer.card().distant() && report.state() == NodeState.SLAVE) {
+      return Problem.of(
+          ProblemKind.GROUP_NO_MASTER,
+          but + "is a distant copy",
+          null,
+          "repair a node of the main site, or run `koi promote %s%s`"
+              .formatted(node, GroupNames.option(group)));
+    }
     if (report.state() == NodeState.FAILED && !report.failures().isEmpty()) {
       return Problem.of(
           ProblemKind.GROUP_NO_MASTER,

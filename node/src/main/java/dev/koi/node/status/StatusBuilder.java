@@ -241,6 +241,7 @@ public final class StatusBuilder {
         promoted,
         replaced,
         faulty,
+        StoreProblems.unknownLearners(cluster),
         at,
         patience(),
         now);
@@ -322,7 +323,8 @@ public final class StatusBuilder {
         health.of(peer, now).limitations(),
         spec.drained().contains(peer.id()),
         GroupViews.maintenance(spec.nodeMaintenance().get(peer.id())),
-        Objects.toString(peer.card().zone(), null));
+        Objects.toString(peer.card().zone(), null),
+        peer.card().distant());
   }
 
   /** Where its datagrams come from: the address that was heard last. */

@@ -1,5 +1,6 @@
 package dev.koi.node.status;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Seat;
@@ -117,6 +118,28 @@ final class StoreProblems {
                 "start koinode there" + (quorate ? removal(name) : "")));
       }
     }
+    for (NodeName learner : unknownLearners(cluster)) {
+      problems.add(
+          Problem.of(
+              ProblemKind.NODE_NOT_HEARD,
+              "not heard: a member of the store without a vote",
+              learner.text(),
+              "check its machine and the network to it" + (quorate ? removal(learner.text()) : "")));
+    }
+  }
+
+  /** A distant copy must not drop out of status because its link has been down for long. */
+  static List<NodeName> unknownLearners(ClusterView cluster) {
+    StoreMember member = cluster.storeMember();
+    if (member == null
+        || member.raft().members().pair().isSet()
+        || cluster.agreed().level() < FeatureLevel.DISTANT_NODES) {
+      return List.of();
+    }
+    return member.raft().members().learners().stream()
+        .map(MemberId::name)
+        .filter(name -> cluster.heard().called(name).isEmpty())
+        .toList();
   }
 
   private static String removal(String name) {
@@ -171,7 +194,7 @@ final class StoreProblems {
                 name,
                 "write cluster.electors there as on the others, or 'elector false'"));
       } else if (seat.home() != null && !member.cluster().equals(seat.home())) {
-        problems.add(ofAnotherStore(peer));
+        problems.add(DistantProblems.ofAnotherStore(cluster, peer, now).orElseGet(() -> ofAnotherStore(peer)));
       } else if (seat.home() != null && member(peer, member) == null && !isReturning(peer, member)) {
         problems.add(
             Problem.of(

@@ -4,6 +4,7 @@ import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.HighWater;
@@ -45,6 +46,7 @@ class GroupPeersTest {
     Card card =
         new Card(
             run, new NodeName(name), true, runner, 0, "1", Duration.ZERO, null, HighWater.NONE);
+    card = card.withDistant(name.equals("d"));
     Claim claim = new Claim.Listening();
     heard =
         heard.heartbeat(
@@ -65,6 +67,19 @@ class GroupPeersTest {
   private String peers(int seconds, String... members) {
     return new GroupPeers(new NodeName("a"), agreed, names(members), heard, paths)
         .describe(GROUP, Moment.ofMillis(seconds * 1000L));
+  }
+
+  @Test
+  void aDemotionWaitsForADistantNodeOnlyIfTheMoveNamesIt() {
+    hear("b", true, "10.0.2.1", "10.0.9.1");
+    hear("d", true, "10.0.4.1", "10.0.9.1");
+    assertThat(distantAddresses()).isEqualTo("10.0.4.1");
+    agreed = agreed.replay(new Change.Steered(GROUP, false, new NodeId(new UUID(0, 'd'))));
+    assertThat(distantAddresses()).isEmpty();
+  }
+
+  private String distantAddresses() {
+    return new GroupPeers(new NodeName("a"), agreed, names(), heard, paths).distantAddresses(GROUP);
   }
 
   @Test

@@ -347,6 +347,7 @@ public record StatusView(
    * @param drained whether it gives up its groups and takes none
    * @param maintenance of this node alone, null if it has none
    * @param zone its {@code node.zone}, null if it has none
+   * @param distant whether it is a copy for disasters, by {@code node.distant}
    */
   @Json
   public record Node(
@@ -364,7 +365,8 @@ public record StatusView(
       List<String> limitations,
       boolean drained,
       @Nullable Maintenance maintenance,
-      @Nullable String zone) {
+      @Nullable String zone,
+      boolean distant) {
 
     public Node {
       Checks.present(name, "nodes.name");
@@ -391,14 +393,14 @@ public record StatusView(
         List<String> limitations) {
       this(
           name, id, elector, runner, state, address, heardMillis, uptimeSeconds, version, services, paths,
-          limitations, false, null, null);
+          limitations, false, null, null, false);
     }
 
     /** The same with other limitations. */
     public Node with(List<String> others) {
       return new Node(
           name, id, elector, runner, state, address, heardMillis, uptimeSeconds, version, services, paths,
-          others, drained, maintenance, zone);
+          others, drained, maintenance, zone, distant);
     }
   }
 

@@ -239,7 +239,8 @@ final class Reader {
             SpecFields.levelOrInitial(p.getHighLevel())),
         SpecFields.levelOrInitial(p.getSupportedLevel()),
         p.getDiskFence(),
-        p.getZone().isEmpty() ? null : new ZoneName(p.getZone()));
+        p.getZone().isEmpty() ? null : new ZoneName(p.getZone()),
+        p.getDistant());
   }
 
   private static Claim claim(Proto.Claim p) {

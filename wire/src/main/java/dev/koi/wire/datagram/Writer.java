@@ -266,7 +266,7 @@ final class Writer {
     if (card.zone() != null) {
       b.setZone(card.zone().text());
     }
-    return b.build();
+    return b.setDistant(card.distant()).build();
   }
 
   private static Proto.Claim claim(Claim claim) {

@@ -186,7 +186,8 @@ final class MessageArbitraries {
                 new Card(
                     run, name, elects, !elects, priority, version, uptime, machine, highWater,
                     FeatureLevel.INITIAL, priority % 2 == 0,
-                    priority % 3 == 0 ? null : new ZoneName(name.text())));
+                    priority % 3 == 0 ? null : new ZoneName(name.text()),
+                    priority % 5 == 0));
   }
 
   private static Arbitrary<Claim> claims() {

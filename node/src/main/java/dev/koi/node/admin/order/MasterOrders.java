@@ -7,6 +7,7 @@ import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Candidates;
+import dev.koi.core.elector.DistantNodes;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Preparation;
 import dev.koi.core.elector.PrepareRules;
@@ -29,6 +30,7 @@ import dev.koi.core.reason.English;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.DistantProblems;
 import dev.koi.node.status.GroupNames;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Refusal;
@@ -74,6 +76,13 @@ final class MasterOrders implements OrderType {
           "This cluster has no group default: name one with --group (`koi group list` shows"
               + " them).");
     }
+    Peer successor = DistantNodes.inNewStore(at);
+    if (successor != null && request.command() != Command.DEMOTE) {
+      return Plan.refused(
+          Refusal.NOT_ELIGIBLE,
+          "The distant node %s has taken over with a new store.\nnext: %s"
+              .formatted(successor.card().name(), DistantProblems.REJOIN));
+    }
     if (at.agreed().maintenance(group)) {
       return Plans.inMaintenance(cluster, group);
     }
@@ -105,7 +114,7 @@ final class MasterOrders implements OrderType {
       return steer(
           group, false, peer.id(), false, now -> moved(group, peer.id(), epoch, began, now));
     }
-    Fitness fitness = new Candidates(at).fitnessApartFromData(peer, group);
+    Fitness fitness = Candidates.forOrder(at).fitnessApartFromData(peer, group);
     String of = group.equals(GroupName.DEFAULT) ? "" : " of " + group;
     boolean returns = PromotionReturn.isPossible(at, group, peer);
     if (Candidates.mayServe(fitness) || returns) {

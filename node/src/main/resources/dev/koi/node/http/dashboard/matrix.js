@@ -191,6 +191,7 @@ function chip(state, compact) {
 export function nodeNotes(node, status) {
   const notes = [
     node.zone && `zone ${node.zone}`,
+    node.distant && "distant",
     node.name === status.leader && "leader",
     node.state === "Disconnected" && "not heard",
     !node.runner && "witness",

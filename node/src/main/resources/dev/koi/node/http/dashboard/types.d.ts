@@ -46,6 +46,7 @@ interface ClusterNode {
   address: string | null;
   version: string | null;
   zone?: string | null;
+  distant?: boolean;
   drained: boolean;
   maintenance: object | null;
   services: Service[];

@@ -1,5 +1,6 @@
 package dev.koi.drivers.kit.policy;
 
+import dev.koi.drivers.kit.contract.Finding;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -16,6 +17,14 @@ public record FormerCopy(String name, boolean expires, boolean unused) {
   /** The part of a name that sorts by age, such as 20260314T020001Z. */
   public static String timeName(Instant time) {
     return time.toString().substring(0, 19).replace("-", "").replace(":", "") + "Z";
+  }
+
+  /** Says what only this copy has, in the words that {@code follow} has left in it. */
+  public Finding lostWrites(String writes) {
+    return Finding.notice(
+        "LOST_WRITES_KEPT",
+        "%s has what the master lacks: %s".formatted(name, writes.strip()),
+        "fetch what you need from it, then run `koi replica prune`");
   }
 
   /** How {@code status} lists it. */

@@ -20,6 +20,7 @@ import dev.koi.drivers.mariadb.io.OwnLogin;
 import dev.koi.drivers.mariadb.io.Replication;
 import dev.koi.drivers.mariadb.io.Server;
 import dev.koi.drivers.mariadb.io.Starter;
+import dev.koi.drivers.mariadb.plan.HistoryRules;
 import dev.koi.drivers.mariadb.plan.RejoinPlan;
 import dev.koi.drivers.mariadb.plan.RejoinPlanner;
 import dev.koi.drivers.mariadb.status.Requirements;
@@ -92,7 +93,14 @@ public final class Follow {
     }
     // The master is asked last, so that it has whatever this node has received from it.
     LocalData local = survey();
-    return RejoinPlanner.plan(local, master.facts(), db.call().flag("KOI_KEEP_DATA"));
+    MasterFacts facts = master.facts();
+    RejoinPlan plan = RejoinPlanner.plan(local, facts, db.call().flag("KOI_KEEP_DATA"));
+    if (plan == RejoinPlan.GIVEN_UP && !HistoryRules.hasGapAfter(local.state(), facts.state())) {
+      db.store(Marker.KOI_LOST_WRITES, RejoinPlanner.lostWrites(local.state(), facts.state()));
+    } else {
+      db.clear(Marker.KOI_LOST_WRITES);
+    }
+    return plan;
   }
 
   private LocalData survey() {

@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -38,9 +39,17 @@ public record FormerDirectories(Instance db) {
 
   public void report() {
     all().forEach(copy -> db.out().line(copy.statusLine()));
+    all().stream()
+        .filter(copy -> !copy.expires() && Disk.hasContent(lostWrites(copy)))
+        .max(Comparator.comparing(FormerCopy::name))
+        .ifPresent(copy -> db.out().finding(copy.lostWrites(Disk.read(lostWrites(copy)))));
     if (Files.exists(Marker.KOI_RESTORED.in(db.state(RESTORED)))) {
       db.out().line("KOI_SET_ASIDE " + db.state(RESTORED));
     }
+  }
+
+  private static Path lostWrites(FormerCopy copy) {
+    return Marker.KOI_LOST_WRITES.in(Path.of(copy.name()));
   }
 
   /** Only an order does this. It fails if one is in use. */

@@ -83,6 +83,8 @@ public enum Marker {
   KOI_OUTDATED,
   /** The id of the restore that made it. */
   KOI_RESTORED,
+  /** It is about to be set aside, or was: the transactions that the master lacks, for people. */
+  KOI_LOST_WRITES,
   /** It is set aside, and the master had all its acknowledged commits. */
   KOI_EXPIRES;
 

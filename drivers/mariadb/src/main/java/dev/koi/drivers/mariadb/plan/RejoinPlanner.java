@@ -1,8 +1,10 @@
 package dev.koi.drivers.mariadb.plan;
 
 import dev.koi.drivers.mariadb.facts.Gtid;
+import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.LocalData;
 import dev.koi.drivers.mariadb.facts.MasterFacts;
+import java.util.ArrayList;
 import java.util.List;
 
 /** Decides whether a node's data is kept, recovered or replaced. SAFETY Q4, Q5 and Q7. */
@@ -32,6 +34,28 @@ public final class RejoinPlanner {
       case STREAM, RECOVER, REPLACE -> RejoinPlan.ORDERED;
       case PRESERVE, REFUSE -> RejoinPlan.ORDERED_WITH_WRITES;
     };
+  }
+
+  /** What the master lacks of a history that has parted from its own. */
+  public static String lostWrites(GtidState local, GtidState master) {
+    List<String> parts = new ArrayList<>();
+    for (Gtid tip : local.tips().entries()) {
+      long shared = 0;
+      for (Gtid own : local.entries()) {
+        for (Gtid theirs : master.entries()) {
+          if (own.domain() == tip.domain() && new GtidState(List.of(own)).knowsWriter(theirs)) {
+            shared = Math.max(shared, Math.min(own.sequence(), theirs.sequence()));
+          }
+        }
+      }
+      long count = tip.sequence() - shared;
+      if (count > 0) {
+        parts.add(
+            "%d transaction%s, up to the GTID %s"
+                .formatted(count, count == 1 ? "" : "s", new GtidState(List.of(tip)).text()));
+      }
+    }
+    return String.join("; ", parts);
   }
 
   private static RejoinPlan ofMember(LocalData local, MasterFacts master, boolean keepData) {

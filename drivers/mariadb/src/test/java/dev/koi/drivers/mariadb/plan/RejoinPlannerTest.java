@@ -30,6 +30,15 @@ class RejoinPlannerTest {
   }
 
   @Test
+  void lostWritesAreCountedFromTheLastSharedTransaction() {
+    GtidState master = GtidState.parse(MASTER);
+    assertThat(RejoinPlanner.lostWrites(GtidState.parse("0-1-100,0-7-121"), master))
+        .isEqualTo("1 transaction, up to the GTID 0-7-121");
+    assertThat(RejoinPlanner.lostWrites(GtidState.parse("0-1-100,0-7-125,0-9-130,5-7-2"), master))
+        .isEqualTo("10 transactions, up to the GTID 0-9-130; 2 transactions, up to the GTID 5-7-2");
+  }
+
+  @Test
   void eachCaseHasItsPlan() {
     List<Case> cases =
         List.of(

@@ -97,6 +97,11 @@ public final class Follow {
       throw new Failure(reason);
     }
     pg.out().line(reason);
+    if (plan.reason() == RejoinPlan.Reason.AHEAD_AND_ACKNOWLEDGED) {
+      pg.set(Marker.KOI_LOST_WRITES, RejoinPlanner.lostWrites(survey.database(), survey.master()));
+    } else {
+      pg.clear(Marker.KOI_LOST_WRITES);
+    }
     if (plan.keeps()) {
       pg.clear(Marker.REDUNDANT);
     } else if (plan.step() != RejoinPlan.Step.ATTACH) {

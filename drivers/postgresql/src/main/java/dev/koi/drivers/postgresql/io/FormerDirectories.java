@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -69,6 +70,10 @@ public record FormerDirectories(Instance pg) {
         pg.out().line(copy.statusLine());
       }
     }
+    all().stream()
+        .filter(copy -> !copy.expires() && Disk.hasContent(lostWrites(copy)))
+        .max(Comparator.comparing(FormerCopy::name))
+        .ifPresent(copy -> pg.out().finding(copy.lostWrites(Disk.read(lostWrites(copy)))));
     Path restored = Staging.restored(pg).path();
     // An earlier release took no lock, so its unfinished copy may still be in use, and is only
     // listed.
@@ -101,6 +106,10 @@ public record FormerDirectories(Instance pg) {
     } catch (Failure _) {
       return true; // an unreadable copy must not make the service fail
     }
+  }
+
+  private static Path lostWrites(FormerCopy copy) {
+    return Marker.KOI_LOST_WRITES.in(Path.of(copy.name()));
   }
 
   /** Only an order does this. It fails if one is in use. */

@@ -109,6 +109,8 @@ public enum Marker {
   KOI_REHEARSAL,
   /** It is set aside, and the master had all its acknowledged commits. */
   KOI_EXPIRES,
+  /** It is about to be set aside, or was: the WAL that the master lacks, for people. */
+  KOI_LOST_WRITES,
   /** It is set aside, and is a backup that never followed a master. */
   KOI_UNUSED,
   /** koi leaves it on a primary too, so that nobody starts a second one by accident. */

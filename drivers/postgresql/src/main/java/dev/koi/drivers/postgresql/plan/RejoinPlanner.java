@@ -3,6 +3,7 @@ package dev.koi.drivers.postgresql.plan;
 import dev.koi.drivers.postgresql.facts.ControlData;
 import dev.koi.drivers.postgresql.facts.LocalData;
 import dev.koi.drivers.postgresql.facts.LocalData.Trait;
+import dev.koi.drivers.postgresql.facts.Lsn;
 import dev.koi.drivers.postgresql.facts.MasterFacts;
 import dev.koi.drivers.postgresql.facts.Position;
 import dev.koi.drivers.postgresql.facts.TimelineHistory;
@@ -36,6 +37,13 @@ public final class RejoinPlanner {
             || reason == Reason.BACKUP_FITS
             || reason == Reason.AHEAD;
     return new RejoinPlan(reason, replays && !master.hasWal(from));
+  }
+
+  /** What the master lacks of a database that is ahead of it. */
+  public static String lostWrites(LocalData.Database database, MasterFacts master) {
+    long fork = database.fork(master).orElseThrow();
+    long end = database.position().lsn();
+    return "%d bytes of WAL, from %s to %s".formatted(end - fork, Lsn.format(fork), Lsn.format(end));
   }
 
   private static Reason withoutUsableData(LocalData local) {
