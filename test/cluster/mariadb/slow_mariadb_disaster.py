@@ -28,7 +28,7 @@ class Site(TwoSites, MariadbSite):
         )
 
     def kept_copies(self, name):
-        return [copy for copy in self.data(name).glob(".koi/old-*") if (copy / "koi_lost_writes").exists()]
+        return [note.parent for note in self.data(name).glob(".koi/old-*/koi_lost_writes")]
 
     def kept_rows(self, name, copy):
         """As in docs/templates/mariadb.md."""

@@ -25,7 +25,7 @@ class Site(TwoSites, PostgresqlSite):
         self.psql(master, "CREATE TABLE filler AS SELECT generate_series(1, 200000)", "DROP TABLE filler")
 
     def kept_copies(self, name):
-        return [copy for copy in self.data(name).parent.glob("main.old-*") if (copy / "koi_lost_writes").exists()]
+        return [note.parent for note in self.data(name).parent.glob("main.old-*/koi_lost_writes")]
 
     def kept_rows(self, name, copy):
         """As in docs/templates/postgresql.md."""

@@ -20,7 +20,8 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 class DistantCopyTest {
 
-  private static final Shape.Replication DEFAULT = ZoneCluster.replication(1, true, OtherZone.PREFER);
+  private static final Shape.Replication DEFAULT =
+      ZoneCluster.replication(1, true, OtherZone.PREFER);
 
   /** All four found the store, and d then gives up its vote. */
   static ZoneCluster sites(String zones) {
@@ -47,6 +48,7 @@ class DistantCopyTest {
     assertThat(sites.master()).isEqualTo("d");
     assertThat(verdict(sites)).as("%s", cluster.problems()).isEqualTo(Verdict.OK);
     sites.moveTo("b");
+    cluster.settle();
 
     // The main site loses its link and its master at once.
     cluster.world.cut(cluster.node("d"), true);
@@ -62,7 +64,8 @@ class DistantCopyTest {
     sites.cluster.node("d").crash();
     List.of("a", "b", "c").forEach(sites.cluster::restart);
     assertThat(verdict(sites)).isEqualTo(Verdict.DEGRADED);
-    assertThat(sites.cluster.problems()).contains("d: not heard: a member of the store without a vote");
+    assertThat(sites.cluster.problems())
+        .contains("d: not heard: a member of the store without a vote");
   }
 
   @Test
@@ -71,13 +74,15 @@ class DistantCopyTest {
     sites.moveTo("a");
     sites.cluster.order(Request.about(Command.STOP, "c"));
     sites.cluster.world.pass(Duration.ofSeconds(8));
-    assertThat(sites.cluster.problems()).contains("No standby outside zone east can take over default");
+    assertThat(sites.cluster.problems())
+        .contains("No standby outside zone east can take over default");
   }
 
   @Test
   void belowItsFeatureLevelItIsNoCandidateAtAll() {
     GroupCluster cluster =
-        new ZoneCluster("- - - -*", DEFAULT, all -> all.supporting(FeatureLevel.DISTANT_NODES - 1)).cluster;
+        new ZoneCluster("- - - -*", DEFAULT, all -> all.supporting(FeatureLevel.DISTANT_NODES - 1))
+            .cluster;
     cluster.settle();
     cluster.settle();
     assertThat(cluster.ask(Request.ofGroup(Command.MOVE, "default", "d")).message())

@@ -20,7 +20,9 @@ final class ZoneCluster {
 
   final GroupCluster cluster;
 
-  /** The labels from a on, for the daemons that start from now on; "-" is none, "*" marks distant. */
+  /**
+   * The labels from a on, for the daemons that start from now on; "-" is none, "*" marks distant.
+   */
   private final List<String> labels;
 
   /** Two nodes in each of two zones, and the witness in a third. */

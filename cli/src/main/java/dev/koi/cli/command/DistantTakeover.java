@@ -40,7 +40,8 @@ final class DistantTakeover {
     if (!confirmed && !world.in().terminal().getAsBoolean()) {
       throw new Steps.Failed(
           Refusal.MALFORMED,
-          "needs %s on a distant node when there is no terminal. %s\n%s".formatted(FLAG, RISK, loss));
+          "needs %s on a distant node when there is no terminal. %s\n%s"
+              .formatted(FLAG, RISK, loss));
     }
     return new RecoveryCommand.Intent(
         loss + RISK + " Is every machine there off, and will it stay off?",

@@ -283,7 +283,8 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
         return checked;
       }
       Intent intent =
-          DistantTakeover.check(steps.ask(Request.of(Command.STATUS)).status(), mainSiteIsOff, world);
+          DistantTakeover.check(
+              steps.ask(Request.of(Command.STATUS)).status(), mainSiteIsOff, world);
       options.yes = mainSiteIsOff; // --yes alone does not say it
       return intent;
     }

@@ -37,8 +37,8 @@ class AskingTest {
           + "{\"name\":\"b\",\"id\":\"0b\",\"elector\":true,\"runner\":true,\"state\":\"Master\","
           + "\"address\":\"10.0.0.2:42012\",\"heardMillis\":42,\"uptimeSeconds\":3600,"
           + "\"version\":\"1.0.0\",\"services\":[],\"paths\":[],\"limitations\":[],"
-          + "\"drained\":false,\"maintenance\":null,\"zone\":null,\"distant\":false}],\"level\":1,\"store\":null"
-          + ",\"tiebreak\":null}";
+          + "\"drained\":false,\"maintenance\":null,\"zone\":null,\"distant\":false}]"
+          + ",\"level\":1,\"store\":null,\"tiebreak\":null}";
 
   private static final String STATUS = statusWith(0, VIEW);
   private static final String DONE =

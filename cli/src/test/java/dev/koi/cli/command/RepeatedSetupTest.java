@@ -78,7 +78,8 @@ class RepeatedSetupTest {
 
   @Test
   void aDistantNodeMustBeElectorAndRunner() throws Exception {
-    assertThat(koi("join koi1-x --distant --witness").err()).contains("--distant without --witness");
+    assertThat(koi("join koi1-x --distant --witness").err())
+        .contains("--distant without --witness");
     koi(INIT);
     Path file = folder.resolve("koi.conf");
     String ordinary = Files.readString(file);
@@ -88,7 +89,8 @@ class RepeatedSetupTest {
     Files.writeString(file, Files.readString(file).replace("runner true", "runner false"));
     Run check = Run.koi("config", "check", "-f", path);
     assertThat(check.code()).isNotZero();
-    assertThat(check.out() + check.err()).contains("koi.conf:", "node.distant needs `elector true`");
+    assertThat(check.out() + check.err())
+        .contains("koi.conf:", "node.distant needs `elector true`");
   }
 
   @Test

@@ -227,7 +227,10 @@ public final class Diagnosis {
             .flatMap(item -> Durations.parse(item.value()))
             .orElse(null);
     boolean carriesLeases = distant.contains(node) == distant.contains(path.to());
-    if (carriesLeases && roundTrip != null && renew != null && roundTrip > renew.toNanos() / 2_000) {
+    if (carriesLeases
+        && roundTrip != null
+        && renew != null
+        && roundTrip > renew.toNanos() / 2_000) {
       add(
           "path",
           node,

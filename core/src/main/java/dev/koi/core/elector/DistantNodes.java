@@ -4,12 +4,12 @@ import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Peer;
-import dev.koi.core.message.Seat;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.recovery.LaterStores;
 import dev.koi.core.replication.ReplicaSet;
+import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /** The leader's rules for nodes that are copies for disasters. */
@@ -46,10 +46,9 @@ public final class DistantNodes {
       return null;
     }
     for (Peer peer : at.heard().electors()) {
-      Seat seat = peer.card().distant() ? peer.heartbeat().seat() : null;
-      if (seat != null
-          && seat.follows() != 0
-          && !store.cluster().equals(seat.home())
+      UUID home = peer.card().distant() ? peer.home() : null;
+      if (home != null
+          && !store.cluster().equals(home)
           && peer.isFresh(at.now(), at.settings().patience())
           && !isNewerThan(at, peer)) {
         return peer;

@@ -70,7 +70,9 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
 
     record ElectorsMissing(int heard, int known) implements Cause {}
 
-    /** A member without a vote, such as a distant copy, is silent since before this node's memory. */
+    /**
+     * A member without a vote, such as a distant copy, is silent since before this node's memory.
+     */
     record LearnerMissing(NodeName node) implements Cause {}
 
     /** The quorum needs both of two electors, and at least one of them also runs services. */

@@ -119,7 +119,19 @@ class DiskFencingTest extends FencingCase {
     NodeName name = new NodeName("b");
     Card card =
         new Card(
-            run, name, true, true, 0, "1", Duration.ZERO, null, HighWater.NONE, 3, diskFence, null, false);
+            run,
+            name,
+            true,
+            true,
+            0,
+            "1",
+            Duration.ZERO,
+            null,
+            HighWater.NONE,
+            3,
+            diskFence,
+            null,
+            false);
     return DiskFence.canFenceEarlierBoot(cluster.agreed, card);
   }
 }

@@ -43,6 +43,7 @@ final class ModelDatabase {
 
   /** Its settings keep it from acknowledging writes. */
   boolean barred;
+
   boolean distant;
 
   /** Its label; null if it has none. */

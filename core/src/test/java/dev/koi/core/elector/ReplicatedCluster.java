@@ -459,10 +459,7 @@ final class ReplicatedCluster {
             .inZone(node.zone)
             .withDistant(node.distant);
     UUID member = Cast.node(name).uuid();
-    Seat seat =
-        takenOver.contains(node.replica)
-            ? new Seat(member, member, true, 1)
-            : new Seat(member, Subject.STORE, true);
+    Seat seat = new Seat(member, takenOver.contains(node.replica) ? member : Subject.STORE, true);
     Claim claim = new Claim.Following(settings.self());
     Heartbeat beat =
         new Heartbeat(card, claim, null, List.of(), Duration.ZERO, List.of(), millis, millis, seat);

@@ -427,7 +427,8 @@ public final class Controller {
     boolean distant = self.isDistant();
     if (distant || self.configuration().node().yieldsLead()) {
       Peer next =
-          yielding.successor(at, peer -> !(distant && peer.card().distant()) && agreement.isReadyToLead(peer));
+          yielding.successor(
+              at, peer -> !(distant && peer.card().distant()) && agreement.isReadyToLead(peer));
       if (next != null) {
         String role = distant ? "a distant copy" : "only a witness";
         diary.info(next.card().name() + " takes over as leader: this node is " + role);

@@ -217,7 +217,8 @@ final class DaemonAssembly {
     links.observeRoundTrips(
         (id, took) -> {
           Peer peer = state.heard().peer(id);
-          if (peer != null && peer.card().distant() == self.isDistant()) { // no lease needs that link
+          if (peer != null
+              && peer.card().distant() == self.isDistant()) { // no lease needs that link
             delays.roundTrip(peer, took, ports.clock().now());
           }
         });

@@ -69,8 +69,8 @@ public record GroupPeers(
   }
 
   /**
-   * The addresses of the distant nodes that no move of the group names. One that an ordinary node has
-   * too, as behind NAT, is left out.
+   * The addresses of the distant nodes that no move of the group names. One that an ordinary node
+   * has too, as behind NAT, is left out.
    */
   public String distantAddresses(GroupName group) {
     SortedSet<String> distant = new TreeSet<>();

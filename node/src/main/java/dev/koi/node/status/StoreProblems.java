@@ -194,7 +194,8 @@ final class StoreProblems {
                 name,
                 "write cluster.electors there as on the others, or 'elector false'"));
       } else if (seat.home() != null && !member.cluster().equals(seat.home())) {
-        problems.add(DistantProblems.ofAnotherStore(cluster, peer, now).orElseGet(() -> ofAnotherStore(peer)));
+        problems.add(
+            DistantProblems.ofAnotherStore(cluster, peer, now).orElseGet(() -> ofAnotherStore(peer)));
       } else if (seat.home() != null && member(peer, member) == null && !isReturning(peer, member)) {
         problems.add(
             Problem.of(

@@ -43,7 +43,8 @@ public final class RejoinPlanner {
   public static String lostWrites(LocalData.Database database, MasterFacts master) {
     long fork = database.fork(master).orElseThrow();
     long end = database.position().lsn();
-    return "%d bytes of WAL, from %s to %s".formatted(end - fork, Lsn.format(fork), Lsn.format(end));
+    return "%d bytes of WAL, from %s to %s"
+        .formatted(end - fork, Lsn.format(fork), Lsn.format(end));
   }
 
   private static Reason withoutUsableData(LocalData local) {
