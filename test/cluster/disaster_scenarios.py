@@ -6,13 +6,13 @@ import sys
 import time
 import unittest
 
+from harness.case import LONG_LEASE
 from harness.network import run
 from harness.pgclient import DatabaseError
 from harness.postgresql_site import CONF, PATIENCE
 from harness.routed import ROUTER, RoutedSite
 
 MAIN = ("a", "b", "c")
-NORMAL = "time {\n  profile normal\n}\n"
 
 
 class TwoSites(RoutedSite):
@@ -49,7 +49,7 @@ class DisasterScenarios:
 
     def setUp(self):
         if not self.site.running():
-            self.site.install(NORMAL, services=False)
+            self.site.install(LONG_LEASE, services=False)
             self.settle()
             self.assertEqual("done", self.apply(self.definition())["state"])
             self.site.create_application(self.site.await_replicating())
@@ -61,7 +61,7 @@ class DisasterScenarios:
         return self.site.execute(name, "koi", *words, *CONF)
 
     def votes(self):
-        members = json.loads(self.koi("d", "member", "list", "-o", "json"))["members"]
+        members = json.loads(self.koi("d", "member", "list", "-o", "json").splitlines()[-1])["members"]
         return {member["name"]: member["role"] != "learner" for member in members}
 
     def write_to(self, *names):
@@ -181,7 +181,7 @@ class DisasterScenarios:
         self.site.power_on()
         self.await_problem("a", "GROUP_NO_MASTER", "has taken over")
         self.site.link(up=False)
-        time.sleep(8)  # several leases: it serves nothing, also without the link
+        time.sleep(8)  # it serves nothing, also without the link
         self.site.link(up=True)
         probe.stop()
         self.assertEqual([], probe.acknowledged)
