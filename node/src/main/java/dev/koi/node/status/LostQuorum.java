@@ -50,7 +50,7 @@ public final class LostQuorum {
     NodeName self = cluster.self().settings().name();
     if (cluster.self().isDistant()) {
       return "If the main site is lost, make sure that it stays off, and run `koi"
-                 + " force-new-cluster`"
+          + " force-new-cluster`"
           + " on %s (docs/how-to/disaster-recovery.md)".formatted(self);
     }
     PairView pair = PairView.of(member.id(), member.raft());
