@@ -1,13 +1,8 @@
 """Faults of the network: cuts and losses by the switch (nftables), lateness and disorder by our relay."""
 
-import subprocess
-import sys
-from pathlib import Path
-
 from chaos.faults import kind
 from chaos.stage import LAN
-
-RELAY = Path(__file__).resolve().parent / "relay.py"
+from harness.delay import Delay
 
 
 def network(strike):
@@ -53,21 +48,15 @@ def loss(cables, _stage, draw):
 
 def relayed(stage, draw, delay, jitter, double):
     cables = stage.site.network
-    ports = cables.switches[LAN]
-    relay = stage.helper(
-        "ip", "netns", "exec", cables.middle, sys.executable, RELAY, "--seed", draw.dice.getrandbits(30),
-        "--delay", delay, "--jitter", jitter, "--double", double, *ports, stdout=subprocess.PIPE)
-    relay.stdout.readline()
-    cables.relayed(LAN)
+    ports = dict.fromkeys(cables.switches[LAN], LAN)
+    return [Delay(cables, ports, delay, jitter, double, draw.dice.getrandbits(30)).end]
 
 
-@kind("delay", "every datagram is 5 to 80 ms late, and up to 20 ms more", place="network", keeps=False)
-@network
-def delay(_cables, stage, draw):
-    relayed(stage, draw, draw.dice.randint(5, 80), draw.dice.randint(0, 20), 0)
+@kind("delay", "every packet is 5 to 80 ms late, and up to 20 ms more", place="network", keeps=False)
+def delay(stage, draw):
+    return relayed(stage, draw, draw.dice.randint(5, 80), draw.dice.randint(0, 20), 0)
 
 
-@kind("disorder", "datagrams overtake each other by up to 30 ms, a third comes twice", place="network")
-@network
-def disorder(_cables, stage, draw):
-    relayed(stage, draw, 0, draw.dice.randint(5, 30), 33)
+@kind("disorder", "packets overtake each other by up to 30 ms, a third comes twice", place="network")
+def disorder(stage, draw):
+    return relayed(stage, draw, 0, draw.dice.randint(5, 30), 33)

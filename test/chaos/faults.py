@@ -5,6 +5,7 @@ import random
 
 # What a kind of fault may need: named groups that run, a cluster that is still at feature level 1, or etcd.
 GROUPS, LEVEL_1, ETCD = "--groups", "--upgrade", "--etcd"
+ZONES = "--zones"
 GATEWAY, FENCE, PAIR = "--tiebreak gateway", "--tiebreak fence", "--tiebreak manual or fence"
 
 

@@ -13,7 +13,7 @@ from chaos import stage as scene
 from chaos import table
 from harness.case import lacking
 from harness.etcd_members import missing_programs
-from chaos.faults import ETCD, GROUPS, KINDS, LEVEL_1, PAIR, plan
+from chaos.faults import ETCD, GROUPS, KINDS, LEVEL_1, PAIR, ZONES, plan
 from chaos.layout import MAX_GROUPS
 from chaos.oracle import Oracle
 from chaos.pair_stage import PairStage
@@ -28,6 +28,7 @@ from chaos import gateway_faults  # noqa: F401
 from chaos import orders  # noqa: F401
 from chaos import pair_faults  # noqa: F401
 from chaos import pair_tiebreaks  # noqa: F401
+from chaos import zone_faults  # noqa: F401
 from chaos import group_faults as groups
 from chaos import soak
 from chaos import soak_rounds
@@ -71,6 +72,8 @@ def options():
     parser.add_argument("--etcd", action="store_true",
                         help="with the store in three members of etcd, which get faults too; a client "
                              "writes and checks keys")
+    parser.add_argument("--zones", action="store_true",
+                        help="five nodes with a store, in three zones that are also lost as a whole")
     parser.add_argument("--tiebreak", choices=TIEBREAKS, default="none",
                         help="two nodes with this cluster.tiebreak")
     parser.add_argument("--groups", type=int, choices=range(1, MAX_GROUPS + 1), metavar="N",
@@ -97,6 +100,10 @@ def options():
     if chosen.soak and (chosen.upgrade or chosen.only or chosen.nodes or chosen.groups == 1
                         or chosen.guard == "off"):
         parser.error("--soak excludes --upgrade, --only, --nodes, --groups 1 and --guard off")
+    if chosen.zones:
+        if chosen.soak or chosen.upgrade or chosen.etcd or chosen.nodes or chosen.tiebreak != "none":
+            parser.error("--zones excludes --soak, --upgrade, --etcd, --nodes and --tiebreak")
+        chosen.nodes, chosen.store = len(scene.ZONES), True
     chosen.pair = TIEBREAKS[chosen.tiebreak].store
     if chosen.tiebreak != "none":
         if chosen.soak or chosen.upgrade or chosen.etcd or chosen.store or chosen.nodes:
@@ -117,7 +124,7 @@ def options():
         parser.error("--minutes is not above 0")
     for name in chosen.only or ():
         given = {GROUPS: chosen.groups > 1, LEVEL_1: chosen.upgrade, ETCD: chosen.etcd, None: True,
-                 f"--tiebreak {chosen.tiebreak}": True, PAIR: chosen.pair}
+                 f"--tiebreak {chosen.tiebreak}": True, PAIR: chosen.pair, ZONES: chosen.zones}
         if name in TIEBREAKS[chosen.tiebreak].excluded:
             parser.error(f"--only {name} is outside the promise of --tiebreak {chosen.tiebreak}")
         if not given.get(KINDS[name].needs):
@@ -129,7 +136,8 @@ def options():
 
 def kinds_of(chosen, at_level_1):
     possible = {None: True, LEVEL_1: at_level_1, GROUPS: chosen.groups > 1 and not at_level_1,
-                ETCD: chosen.etcd, f"--tiebreak {chosen.tiebreak}": True, PAIR: chosen.pair}
+                ETCD: chosen.etcd, f"--tiebreak {chosen.tiebreak}": True, PAIR: chosen.pair,
+                ZONES: chosen.zones}
     return [each for each in KINDS.values()
             if possible.get(each.needs) and each.name not in TIEBREAKS[chosen.tiebreak].excluded
             and (not chosen.only or each.name in chosen.only)]
@@ -289,7 +297,7 @@ class Run:
         return {"seconds": time.monotonic() - getattr(self, "begin", time.monotonic()), "seed": chosen.seed,
                 "nodes": chosen.nodes, "profile": chosen.profile, "store": chosen.store,
                 "groups": chosen.groups, "upgrade": chosen.upgrade, "etcd": chosen.etcd,
-                "tiebreak": chosen.tiebreak,
+                "tiebreak": chosen.tiebreak, "zones": chosen.zones,
                 "cgroups": self.stage.cgroup is not None,
                 "violations": len(self.violations),
                 "clients": {name: count for each in self.clients for name, count in each.counts.items()},

@@ -24,6 +24,7 @@ from harness.versions import VersionedMachine
 HERE = Path(__file__).resolve().parent
 
 LAN = "lan"
+ZONES = {"a": "east", "b": "east", "c": "west", "d": "west", "e": "north"}
 STATE_SIZE = "8m"
 REST = """\
 time {{
@@ -116,7 +117,8 @@ class Stage:
         return configuration(
             ", ".join(self.addresses.values()),
             "runner true" + ("\n  guard off" if self.options.guard == "off" else "")
-            + ("" if name in self.electors else "\n  elector false"),
+            + ("" if name in self.electors else "\n  elector false")
+            + (f"\n  zone {ZONES[name]}" if self.options.zones else ""),
             self.tiebreak.cluster_keys(
                 f'electors "{", ".join(self.electors)}"' if store else f"quorum {len(self.names) // 2 + 1}"),
             REST.format(profile=profile) + self.settings + self._store_section())

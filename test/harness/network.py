@@ -124,15 +124,22 @@ class Network:
         self._drop("iifname", one, f'oifname "{two}"')
         self._drop("iifname", two, f'oifname "{one}"')
 
+    def split(self, side: list[str], others: list[str], switch: str) -> None:
+        """At one instant, these two sets of machines stop hearing each other."""
+        one, two = (", ".join(f'"{self._port(who, switch)}"' for who in each) for each in (side, others))
+        self._nft(f"""table bridge cut {{
+  chain forward {{
+    type filter hook forward priority 0
+    iifname {{ {one} }} oifname {{ {two} }} drop
+    iifname {{ {two} }} oifname {{ {one} }} drop
+  }}
+}}
+""")
+
     def block_udp(self, who, switch):
         """A firewall drops the machine's datagrams, and lets ARP and TCP through."""
         for direction in ("iifname", "oifname"):
             self._drop(direction, self._port(who, switch), "ether type ip ip protocol udp")
-
-    def relayed(self, switch):
-        """The switch carries no datagram any more: somebody else does (test/chaos/relay.py)."""
-        for port in self.switches[switch]:
-            self._drop("iifname", port, "ether type ip ip protocol udp")
 
     def _drop(self, direction, port, further=""):
         self._nft(f"""table bridge cut {{

@@ -1,11 +1,14 @@
 """Machines in several subnets with a router between them, as in availability zones."""
 
-from collections.abc import Mapping, Sequence
+import contextlib
+from collections.abc import Iterator, Mapping, Sequence
 
+from harness.delay import Delay
 from harness.network import Network, run
 from harness.postgresql_site import DatabaseSite
 
 ROUTER = "router"
+CLIENTS = 9
 
 
 class RoutedSubnets:
@@ -32,6 +35,35 @@ class RoutedSubnets:
         """For the faults of Network. Unplugging ROUTER from it cuts the whole subnet off."""
         return f"net{self.subnet_of[who]}"
 
+    def unplug(self, subnet: int) -> None:
+        """Until `Network.heal`, its machines reach only each other."""
+        self.network.unplug(ROUTER, f"net{subnet}")
+
+    @contextlib.contextmanager
+    def partitioned(self, subnet: int) -> Iterator[None]:
+        """The router drops what passes between this subnet and any other but that of the clients."""
+        rule = "ip", "-n", self.network.machine(ROUTER), "rule"
+        own, clients = f"10.9.{subnet}.0/24", f"10.9.{CLIENTS}.0/24"
+        rules: list[tuple[object, ...]] = [(1, side, clients, "table", "main") for side in ("from", "to")]
+        rules += [(2, side, own, "blackhole") for side in ("from", "to")]
+        for each in rules:
+            run(*rule, "add", "priority", *each)
+        try:
+            yield
+        finally:
+            for each in reversed(rules):
+                run(*rule, "delete", "priority", *each)
+
+    @contextlib.contextmanager
+    def delayed(self, round_trip_millis: float) -> Iterator[None]:
+        """Adds this much to the round trip between any two subnets."""
+        switches = set(map(self.switch, self.subnet_of))
+        delay = Delay(self.network, {f"{ROUTER}-{each}": each for each in switches}, round_trip_millis / 2)
+        try:
+            yield
+        finally:
+            delay.end()
+
 
 class RoutedSite(DatabaseSite):
     """Put it before a database's site among the base classes. No virtual IP can move here.
@@ -45,7 +77,7 @@ class RoutedSite(DatabaseSite):
         assert self.network is not None
         self.subnets = RoutedSubnets(self.network)
         layout = self.layout or {name: number for number, name in enumerate(names, 1)}
-        for who, subnet in {"client": 9, **layout}.items():
+        for who, subnet in {"client": CLIENTS, **layout}.items():
             self.subnets.attach(who, subnet)
 
     def address(self, name: str) -> str:

@@ -14,6 +14,7 @@ import unittest
 from pathlib import Path
 
 from harness.case import lacking
+from harness.delay import Delay
 from harness.etcd_site import lacking as etcd_lacking
 from harness.machines import ROOT, demo
 from harness.network import Network
@@ -27,7 +28,6 @@ ALONE = True
 
 SECONDS = float(os.environ.get("KOI_CHAOS_SECONDS", "180"))
 SEED = int(os.environ.get("KOI_CHAOS_SEED", "3894823461"))
-RELAY = ROOT / "test/chaos/relay.py"
 RECEIVER = """
 import socket, sys
 link = socket.socket(socket.AF_INET, socket.SOCK_DGRAM)
@@ -148,9 +148,7 @@ class RelayTest(RootCase):
         self.addCleanup(network.remove)
         for name, address in (("a", "10.9.0.1"), ("b", "10.9.0.2")):
             network.connect(name, "lan", address + "/24")
-        relay = self.begin(network.middle, RELAY, "--jitter", 5, "--double", 100, "a-lan", "b-lan")
-        self.assertEqual("ready\n", relay.stdout.readline())
-        network.relayed("lan")
+        self.addCleanup(Delay(network, {"a-lan": "lan", "b-lan": "lan"}, 0, jitter=5, double=100).end)
         receiver = self.begin(network.machine("b"), "-c", RECEIVER)
         self.assertEqual("ready\n", receiver.stdout.readline())
         self.begin(network.machine("a"), "-c", SENDER)
@@ -206,6 +204,12 @@ class RunTest(RootCase):
         said = self.ended(self.chaos(*words), 0)
         self.assertRegex(said, r"(?m)^ +\d+ .*-etcd")
         self.assertRegex(said, r"Answered: .*\d+ checked reads")
+        print(said, file=sys.stderr)
+
+    def test_whole_zones_are_lost_and_cut_off(self):
+        words = ("--zones", "--profile", "normal", "--seed", SEED, "--minutes", SECONDS / 120, "--longest", 5)
+        said = self.ended(self.chaos(*words), 0)
+        self.assertRegex(said, r"(?m)^ +\d+ \S*zone")
         print(said, file=sys.stderr)
 
     def test_a_pair_keeps_the_promise_of_each_tiebreak(self):
