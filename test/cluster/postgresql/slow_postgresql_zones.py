@@ -1,17 +1,21 @@
-"""PostgreSQL in two zones with a witness in a third, under a writing client."""
+"""PostgreSQL in two routed zones with a witness in a third, under a writing client."""
 
 from definition_case import DefinitionCase
-from zone_scenarios import ZoneScenarios
+from zone_scenarios import ZoneScenarios, page
 
-from harness.mariadb_site import ADDRESS
-from harness.postgresql_site import PostgresqlSite, missing_for_postgresql
+from harness.postgresql_site import missing_for_postgresql
+from harness.zone_site import PostgresqlZones
 
 ALONE = True
 
 
 class PostgresqlZonesTest(ZoneScenarios, DefinitionCase):
     missing = staticmethod(missing_for_postgresql)
-    new_site = PostgresqlSite
+    new_site = PostgresqlZones
+    heading = "PostgreSQL"
 
-    def definition(self, key=""):
-        return f"service postgresql {{\n  template postgresql\n  {key}\n}}\n{ADDRESS}"
+    def keys(self):
+        return "template postgresql"
+
+    def start_client(self):
+        return page(self.heading)[2]
