@@ -47,6 +47,9 @@ public final class Diagnosis {
   private final SortedMap<String, NodeFacts> facts = new TreeMap<>();
   private final Set<String> distant = new TreeSet<>();
 
+  /** A finding about the profile stands for those about each slow path. */
+  private boolean namesDistance;
+
   private Diagnosis() {}
 
   /**
@@ -69,6 +72,9 @@ public final class Diagnosis {
                 node,
                 node + " could not be checked: " + why,
                 "start or upgrade koinode on " + node + ", or run `koi doctor` there"));
+    List<Finding> tooShort = ZoneDistance.findings(status, diagnosis.facts);
+    diagnosis.findings.addAll(tooShort);
+    diagnosis.namesDistance = !tooShort.isEmpty();
     SortedMap<String, ClockError> clocks = Clocks.compare(samples);
     Set<String> polling = polling(status);
     List<DoctorReport.Node> nodes = new ArrayList<>();
@@ -228,6 +234,7 @@ public final class Diagnosis {
             .orElse(null);
     boolean carriesLeases = distant.contains(node) == distant.contains(path.to());
     if (carriesLeases
+        && !namesDistance
         && roundTrip != null
         && renew != null
         && roundTrip > renew.toNanos() / 2_000) {

@@ -2,6 +2,7 @@ package dev.koi.config.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.message.NodeState;
 import dev.koi.wire.api.DoctorReport;
 import dev.koi.wire.api.NodeFacts;
 import dev.koi.wire.api.NodeFacts.FailedDelivery;
@@ -23,14 +24,19 @@ import org.junit.jupiter.api.Test;
 class DiagnosisTest {
 
   private final Map<String, String> silent = new TreeMap<>();
+  private final Node a = new Node();
+  private final Node b = new Node();
   private final Node c = new Node();
   private int level = 2;
+  private List<StatusView.Node> nodes = List.of();
 
   private static final class Node {
     long offsetMicros;
     long gainedMicros;
     long roundTripMicros = 1000;
     long flushMicros = 500;
+    long pathMicros = 200;
+    List<Item> more = List.of();
     int loss;
     int supported = 2;
     boolean fullSize = true;
@@ -43,12 +49,17 @@ class DiagnosisTest {
       List<Link> paths =
           Stream.of("a", "b", "c")
               .filter(to -> !to.equals(name))
-              .map(to -> to.equals("a") ? new Link(to, "x", 200L, loss, 10, fullSize) : healthy(to))
+              .map(
+                  to ->
+                      to.equals("a")
+                          ? new Link(to, "x", pathMicros, loss, 10, fullSize)
+                          : healthy(to))
               .toList();
       Measurement measured =
           new Measurement(
               0, new Storage("/s", flushMicros, 1L << 30, null), scripts, List.of(), deliveries);
-      List<Item> settings = List.of(new Item("", "time.renew_interval", renew));
+      List<Item> settings = new ArrayList<>(more);
+      settings.add(new Item("", "time.renew_interval", renew));
       List<Sample> samples = new ArrayList<>();
       for (int i = 0; i < 2; i++) {
         long at = i * 2_000_000L;
@@ -70,8 +81,8 @@ class DiagnosisTest {
       return samples;
     }
 
-    private static Link healthy(String to) {
-      return new Link(to, "y", 200L, 0, 10, true);
+    private Link healthy(String to) {
+      return new Link(to, "y", pathMicros, 0, 10, true);
     }
   }
 
@@ -83,9 +94,7 @@ class DiagnosisTest {
 
   private DoctorReport report() {
     Map<String, List<Sample>> samples =
-        new TreeMap<>(
-            Map.of(
-                "a", new Node().samples("a"), "b", new Node().samples("b"), "c", c.samples("c")));
+        new TreeMap<>(Map.of("a", a.samples("a"), "b", b.samples("b"), "c", c.samples("c")));
     samples.keySet().removeAll(silent.keySet());
     StatusView status =
         new StatusView(
@@ -99,7 +108,7 @@ class DiagnosisTest {
             false,
             List.of(),
             List.of(),
-            List.of(),
+            nodes,
             level);
     return Diagnosis.of(status, samples, silent);
   }
@@ -111,6 +120,65 @@ class DiagnosisTest {
   @Test
   void aHealthyClusterHasNoFindings() {
     assertThat(findings()).isEmpty();
+  }
+
+  @Test
+  void aProfileThatIsTooShortForTheZones() {
+    inZones(2, "150ms", "800ms", "300ms");
+    assertThat(findings()).isEmpty();
+    c.pathMicros = 30_000; // the other direction shows that the path is faster
+    assertThat(findings()).isEmpty();
+    inZones(100, "150ms", "800ms", "300ms");
+    assertOnly("profile null Profile normal is too short for the round trip of 100.0 ms between a");
+    assertThat(report().findings().getFirst().next()).contains("`profile relaxed`");
+    inZones(100, "500ms", "6s", "1s");
+    assertThat(findings()).isEmpty();
+    inZones(200, "500ms", "6s", "1s");
+    assertThat(report().findings().getFirst().next()).startsWith("no profile allows that");
+  }
+
+  @Test
+  void aGroupWhoseOwnProfileIsTooShortForTheZones() {
+    inZones(
+        30,
+        "500ms",
+        "6s",
+        "1s",
+        new Item("web", "renew_interval", "100ms"),
+        new Item("web", "lease_soft", "350ms"));
+    assertOnly("profile null Profile fast of group web is too short");
+    nodes = List.of();
+    assertThat(findings()).isEmpty();
+  }
+
+  private void inZones(long millis, String renew, String soft, String election, Item... groups) {
+    nodes = Stream.of("a", "b", "c").map(DiagnosisTest::inItsOwnZone).toList();
+    for (Node node : List.of(a, b, c)) {
+      node.pathMicros = millis * 1000;
+      node.renew = renew;
+      node.more = new ArrayList<>(List.of(groups));
+      node.more.add(new Item("", "time.lease_soft", soft));
+      node.more.add(new Item("", "time.election_timeout", election));
+    }
+  }
+
+  private static StatusView.Node inItsOwnZone(String name) {
+    return new StatusView.Node(
+        name,
+        name,
+        true,
+        true,
+        NodeState.SLAVE,
+        null,
+        null,
+        null,
+        null,
+        List.of(),
+        List.of(),
+        List.of(),
+        false,
+        null,
+        name);
   }
 
   @Test
