@@ -20,6 +20,9 @@ public sealed interface ReplicaOutput {
   /** Have the service's status checked at once. */
   record Recheck(ServiceName service) implements ReplicaOutput {}
 
+  /** The same, but the last answer counts meanwhile. */
+  record StatusDue(ServiceName service) implements ReplicaOutput {}
+
   record Send(NodeId to, Message message) implements ReplicaOutput {}
 
   /** A line for the log. */

@@ -54,6 +54,13 @@ public final class ReplicaRunner {
    */
   private static final Duration READ_GRACE = Duration.ofSeconds(5);
 
+  /**
+   * When a standby's status runs after the assignment has begun to name it. Writes may wait until
+   * that script finds that the master counts on it, and the master's {@code sync} comes first.
+   */
+  private static final List<Duration> CHECKS_WHEN_NAMED =
+      List.of(Duration.ofMillis(100), Duration.ofMillis(300));
+
   private final GroupName group;
   private final Replica self;
   private final List<ReplicaOutput> outputs = new ArrayList<>();
@@ -67,6 +74,7 @@ public final class ReplicaRunner {
   private final RetryTimer syncs = new RetryTimer();
   private final RetryTimer monitors = new RetryTimer();
   private final RetryTimer requests = new RetryTimer();
+  private final List<Moment> statusChecks = new ArrayList<>();
   private final Map<ReplicaAction, ServiceProblem> failures = new EnumMap<>(ReplicaAction.class);
 
   private @Nullable ReplicaConditions at;
@@ -185,7 +193,7 @@ public final class ReplicaRunner {
       return;
     }
     observeService(c, service, now);
-    observeGroup(c.group());
+    observeGroup(c.group(), now);
     decideRole(c, service);
     ReplicaTask running = slot.task();
     if (running != null && !isWanted(running, c, service)) {
@@ -204,6 +212,7 @@ public final class ReplicaRunner {
       launch(service, task, now);
     }
     askMaster(now);
+    checkStatus(service, now);
   }
 
   // What has changed.
@@ -241,7 +250,7 @@ public final class ReplicaRunner {
     }
   }
 
-  private void observeGroup(@Nullable GroupState agreed) {
+  private void observeGroup(@Nullable GroupState agreed, Moment now) {
     if (agreed == null) {
       return;
     }
@@ -260,7 +269,22 @@ public final class ReplicaRunner {
       monitors.reset();
       syncs.reset();
     }
+    if (following != null && seenSet != null && !isNamed(seenSet) && set != null && isNamed(set)) {
+      CHECKS_WHEN_NAMED.forEach(delay -> statusChecks.add(now.plus(delay)));
+    }
     seenSet = set == null ? seenSet : set;
+  }
+
+  private boolean isNamed(ReplicaSet set) {
+    return set.sync().standbys().contains(self);
+  }
+
+  private void checkStatus(ReplicatedService service, Moment now) {
+    boolean due = statusChecks.removeIf(moment -> !now.isBefore(moment));
+    if (due && following != null && service.settings().has(ReplicaAction.SYNC)) {
+      outputs.add(new ReplicaOutput.StatusDue(service.spec().name()));
+    }
+    statusChecks.forEach(this::wakeAt);
   }
 
   /** While the group has no master, no standby can fall behind. */

@@ -27,6 +27,7 @@ final class Inputs {
           turn.services.replaceAll((_, service) -> Demotion.takenDown(turn, service, down.confirmed()));
       case RunnerInput.Recover _ -> Faults.recoverAsked(turn);
       case RunnerInput.WatcherEnded ended -> checkNow(turn, ended.service());
+      case RunnerInput.StatusDue due -> checkNow(turn, due.service());
       case RunnerInput.Recheck recheck -> recheck(turn, recheck.service());
     }
   }

@@ -61,6 +61,9 @@ public sealed interface RunnerInput {
   /** The service's watcher has ended, so its status is due now. See {@link ServiceWatches}. */
   record WatcherEnded(ServiceName service) implements RunnerInput {}
 
+  /** Its status shall run before its interval is over. */
+  record StatusDue(ServiceName service) implements RunnerInput {}
+
   /** Someone says: forget the failures, try again. */
   record Recover() implements RunnerInput {}
 

@@ -1,7 +1,9 @@
 package dev.koi.core.replica;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.agreed.GroupState;
 import dev.koi.core.lease.Goal;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.Epoch;
@@ -9,6 +11,9 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.replication.DataRecord;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.ReplicaReport;
+import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.ReplicationPolicy;
+import dev.koi.core.replication.SetChanges;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.ReplicatedService.Stage;
 import java.time.Duration;
@@ -160,6 +165,26 @@ class ReplicaFaultsTest extends ReplicaFixture {
     exit(143);
 
     assertThat(log()).endsWith("Interrupted db/follow");
+  }
+
+  @Test
+  void aStandbyRunsItsStatusSoonAfterItIsNamed() {
+    follow(2);
+    GroupState agreed = requireNonNull(group);
+    ReplicaSet named = requireNonNull(agreed.replicas());
+    var policy = new ReplicationPolicy(1, false, true);
+    agree(2, agreed.holder(), SetChanges.forget(named, List.of(A), policy));
+    exit(0, "100");
+    agree(2, agreed.holder(), named);
+    exit(0, "100");
+    ReplicaOutput due = new ReplicaOutput.StatusDue(DB);
+    assertThat(outputs).doesNotContain(due);
+
+    assertThat(awaitWake()).hasMillis(100);
+    assertThat(outputs).containsOnlyOnce(due);
+    assertThat(awaitWake()).hasMillis(200);
+    assertThat(awaitWake()).hasMillis(700);
+    assertThat(outputs).filteredOn(due::equals).hasSize(2);
   }
 
   @Test

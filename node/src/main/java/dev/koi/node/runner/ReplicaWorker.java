@@ -142,6 +142,8 @@ final class ReplicaWorker {
       for (ReplicaOutput output : outputs) {
         if (output instanceof ReplicaOutput.Recheck recheck) {
           input = new RunnerInput.Recheck(recheck.service());
+        } else if (input == null && output instanceof ReplicaOutput.StatusDue due) {
+          input = new RunnerInput.StatusDue(due.service());
         }
         act(output, at, now);
       }
@@ -178,7 +180,7 @@ final class ReplicaWorker {
       case ReplicaOutput.Terminate t -> launching.scripts().terminate(t.id());
       case ReplicaOutput.Kill k -> launching.scripts().kill(Set.of(k.id()));
       case ReplicaOutput.Send send -> post.to(send.to(), send.message(), now);
-      case ReplicaOutput.Recheck _ -> {}
+      case ReplicaOutput.Recheck _, ReplicaOutput.StatusDue _ -> {}
       case ReplicaOutput.Log log -> {
         String text = GroupAssignments.isNamed(group) ? group + ": " + log.text() : log.text();
         if (log.warning()) {

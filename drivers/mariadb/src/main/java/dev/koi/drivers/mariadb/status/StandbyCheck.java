@@ -21,6 +21,7 @@ import java.util.Optional;
 /** Looks after a standby's replication, and makes it acknowledge when the master counts on it. */
 final class StandbyCheck {
   private static final Duration RECONNECTING = Duration.ofSeconds(5);
+  private static final long RECONNECT_MILLIS = 500;
   private static final long SILENCE_SECONDS = 20;
 
   private final KeptConnection toMaster = new KeptConnection();
@@ -88,10 +89,30 @@ final class StandbyCheck {
     if (need == StandbyRules.Need.OWN_ACCOUNT) {
       toMaster.close();
       replication.attach(link.host(), true);
+      reconnected(replication).ifPresent(fresh -> acknowledgeOnce(db, replication, fresh));
     } else if (link.isReceiving() && CommitRules.isOwnAccount(link.account())) {
       acknowledgeOnce(db, replication, link);
     }
     return StatusAnswer.standby("replicates from " + db.call().master());
+  }
+
+  /**
+   * The link once the master has skipped what this node has. A commit may be waiting for that
+   * offset. If it takes longer, the next call acknowledges it.
+   */
+  private static Optional<Link> reconnected(Replication replication) {
+    long end = Time.millis() + RECONNECT_MILLIS;
+    Optional<Link> before = Optional.empty();
+    while (Time.millis() < end) {
+      Time.sleep(20);
+      Optional<Link> now =
+          replication.link().filter(link -> link.isReceiving() && !link.file().isEmpty());
+      if (now.isPresent() && now.map(Link::offset).equals(before.map(Link::offset))) {
+        return now;
+      }
+      before = now;
+    }
+    return Optional.empty();
   }
 
   /**
