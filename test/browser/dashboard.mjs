@@ -42,6 +42,8 @@ async function inspect(name) {
 
 const master = page.locator('[data-group="default"] .master-name:not(.bad)');
 const dialog = page.getByRole("dialog");
+const loss = (name) =>
+  page.locator("#losses tr", { has: page.getByRole("rowheader", { name, exact: true }) });
 
 async function failover() {
   await page.goto(`${url}/#token=${token}`);
@@ -64,8 +66,6 @@ async function failover() {
   await page.emulateMedia({ colorScheme: "light" });
   await ask("settle");
 
-  const loss = (name) =>
-    page.locator("#losses tr", { has: page.getByRole("rowheader", { name, exact: true }) });
   await loss(second).getByText("default would fail over.").waitFor();
   await page.getByText("The services survive each single loss").waitFor();
 
@@ -314,6 +314,18 @@ async function proofs() {
   assert.deepEqual(errors, []);
 }
 
+async function zones() {
+  await page.goto(`${url}/#token=${token}`);
+  await page.locator("th.node", { hasText: "zone west" }).waitFor();
+  await loss("zone east").getByRole("cell", { name: "stops", exact: true }).waitFor();
+  await loss("zone west")
+    .getByRole("cell", { name: /^(continues|interrupted)$/ })
+    .waitFor();
+  await page.locator("#problems li", { hasText: "Zone east has 2 of the 3 voters" }).waitFor();
+  await inspect("zones");
+  assert.deepEqual(errors, []);
+}
+
 /** Another server on loopback plays a foreign site. Even with the token its page gets nothing. */
 async function foreign() {
   await page.goto(await ask("other-site"));
@@ -329,7 +341,7 @@ async function foreign() {
 }
 
 try {
-  await { failover, large, advice, phone, definition, proofs, foreign }[scenario]();
+  await { failover, large, advice, phone, definition, proofs, zones, foreign }[scenario]();
 } catch (error) {
   await page.screenshot({ path: `${screenshots}/failure.png` });
   console.error(errors);

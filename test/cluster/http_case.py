@@ -55,6 +55,7 @@ class HttpCase(unittest.TestCase):
     cluster = 'electors "a, b, c"'
     rest = LONG_LEASE
     script = "#!/bin/sh\n"
+    node_keys = {}  # by name
 
     @classmethod
     def setUpClass(cls):
@@ -75,7 +76,7 @@ class HttpCase(unittest.TestCase):
     def configure(cls, node, api=None):
         transport = ", ".join(f"127.0.0.1:{each.port}" for each in cls.nodes.values())
         node.conf.write_text(
-            f"""node {{ name {node.name} runner true port {node.port}
+            f"""node {{ name {node.name} runner true port {node.port} {cls.node_keys.get(node.name, "")}
   state_dir "{node.folder}/state" run_dir "{node.folder}/run" }}
 cluster {{ {cls.cluster} password "{os.path.basename(cls.folder)}" transport "{transport}" }}
 service {{ folder "{node.folder}/services" workingdir "{node.folder}" }}

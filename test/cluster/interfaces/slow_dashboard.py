@@ -24,7 +24,7 @@ class EmptyPage(http.server.BaseHTTPRequestHandler):
 
 
 @unittest.skipUnless(shutil.which("chromium") and shutil.which("npm"), "chromium or npm is missing")
-class DashboardTest(HttpCase):
+class DashboardCase(HttpCase):
     script = """#!/bin/sh
 [ $1 != start -o ! -e broken ] || exit 1
 echo 'KOI_REPORT <img src=x onerror=alert(1)>'
@@ -71,6 +71,8 @@ echo 'KOI_REPORT <img src=x onerror=alert(1)>'
             node.kill()
         return observer.name
 
+
+class DashboardTest(DashboardCase):
     def test_it_shows_a_failover_gives_orders_and_says_when_it_is_stale(self):
         self.browse("failover")
 
@@ -93,3 +95,27 @@ echo 'KOI_REPORT <img src=x onerror=alert(1)>'
         master, _ = self.settle()
         self.browse("foreign")
         self.assertEqual(200, master.call("/groups/default/master")[0])
+
+
+class ZonesTest(DashboardCase):
+    """Zone east has two of the three voters."""
+
+    node_keys = {"a": "zone east", "b": "zone east", "c": "zone west"}
+
+    def test_the_dashboard_has_a_row_for_each_zone(self):
+        self.browse("zones")
+
+    def test_the_metrics_have_the_labels_and_a_forecast_for_each_zone(self):
+        self.settle()
+        wanted = {
+            'koi_peer_zone{peer="a",zone="east"} 1.0',
+            'koi_peer_zone{peer="c",zone="west"} 1.0',
+            'koi_loss_stopped_groups{kind="zone",lost="east"} 1.0',
+            'koi_loss_stopped_groups{kind="zone",lost="west"} 0.0',
+            'koi_loss_writes_at_risk{kind="zone",lost="west"} 0.0',
+        }
+
+        def served():
+            return any(wanted <= set(node.call("/metrics")[1].splitlines()) for node in self.nodes.values())
+
+        self.eventually(served, f"the leader serves {wanted}")
