@@ -59,7 +59,9 @@ final class ZoneDistance {
   /** Any voter can become the leader. Each pair counts with its fastest path. */
   private static @Nullable Pair farthest(StatusView status, Map<String, NodeFacts> facts) {
     List<StatusView.Node> voters =
-        status.nodes().stream().filter(node -> node.elector() && node.zone() != null).toList();
+        status.nodes().stream()
+            .filter(node -> node.elector() && !node.distant() && node.zone() != null)
+            .toList();
     List<Pair> pairs = new ArrayList<>();
     for (StatusView.Node one : voters) {
       for (StatusView.Node other : voters) {

@@ -178,7 +178,8 @@ class DiagnosisTest {
         List.of(),
         false,
         null,
-        name);
+        name,
+        false);
   }
 
   @Test
