@@ -4,7 +4,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from harness.machines import demo
+from harness.cluster import await_that
 from harness.network import run
 
 PROGRAMS = ("named", "tsig-keygen", "dig", "nsupdate")
@@ -42,7 +42,7 @@ class NameServer:
             with open(self.folder / "log", "ab") as log:
                 named = self.command("named", "-g", "-n", 1, "-c", self.folder / "named.conf")
                 self.process = subprocess.Popen(named, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
-            demo.await_that(lambda: self.ask("example.com", "SOA"), 60, "BIND answers", 0.1)
+            await_that(lambda: self.ask("example.com", "SOA"), 60, "BIND answers", 0.1)
 
     def stop(self) -> None:
         if self.process is not None:
