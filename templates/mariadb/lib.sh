@@ -64,6 +64,30 @@ WHILE (@attempts := @attempts + 1) <= 100 AND EXISTS (
 DO DO SLEEP(0.03); END WHILE //
 DELIMITER ;"
 
+# Sets `end_distant` to the SQL that ends the sessions of distant nodes, for which a shutdown would wait too.
+# The server lists a session by the host's name if it can resolve one.
+find_distant_sessions() {
+  end_distant='' hosts=''
+  for address in ${KOI_DISTANT_ADDRESSES:-}; do
+    for host in $(timeout 0.2 getent hosts "$address" 2>/dev/null || :) "$address"; do
+      case $host in
+        *[!A-Za-z0-9.:_-]*) ;;
+        *) case $hosts in *"'$host'"*) ;; *) hosts="$hosts,'$host'" ;; esac ;;
+      esac
+    done
+  done
+  [ -n "$hosts" ] || return 0
+  end_distant="SET sql_mode = '';
+DELIMITER //
+BEGIN NOT ATOMIC
+  DECLARE CONTINUE HANDLER FOR 1094 BEGIN END;
+  FOR sender IN (SELECT id FROM information_schema.processlist WHERE command = 'Binlog Dump'
+    AND LEFT(user, 12) <> 'koi_standby_' AND REGEXP_REPLACE(host, ':[0-9]+\$', '') IN (${hosts#,}))
+  DO SET @ending = CONCAT('KILL CONNECTION ', sender.id); EXECUTE IMMEDIATE @ending; END FOR;
+END //
+DELIMITER ;"
+}
+
 # shut_primary_down FAST_SHUTDOWN [SQL]: a shutdown tells waiting clients that their commits succeeded, so it
 # begins only when none waits and no other can (SAFETY Q6). The session keeps its lock until it is ended.
 shut_primary_down() {
@@ -74,10 +98,13 @@ shut_primary_down() {
   set -- "$client" --no-defaults --socket="$socket" --user="$(id -un)" --skip-ssl --skip-reconnect -NBne
   # Another server may have taken the socket.
   [ "$(timeout 5 "$@" 'SELECT @@datadir' 2>/dev/null)" -ef "$MARIADB_DATA" ] || return 1
+  find_distant_sessions
   timeout 15 "$@" "
 $before
     SET lock_wait_timeout = 2, max_statement_time = 0; SET GLOBAL innodb_fast_shutdown = $fast;
-    BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT; SHUTDOWN WAIT FOR ALL SLAVES;
+    BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT;
+$end_distant
+    SHUTDOWN WAIT FOR ALL SLAVES;
     SELECT 'begun'; DO SLEEP(5)" 2>&1 | grep -qE '^begun|^ERROR (1053|1927|2006|2013) '
 }
 

@@ -1,5 +1,7 @@
 """MariaDB at a main site, with a distant copy in another subnet."""
 
+import re
+
 from definition_case import DefinitionCase
 from disaster_scenarios import DisasterScenarios, TwoSites, row_ids
 
@@ -54,3 +56,11 @@ class MariadbDisasterTest(DisasterScenarios, DefinitionCase):
     def lost_writes(self, rows):
         """One more may have been under way when the master stopped."""
         return rf"has what the master lacks: ({rows}|{rows + 1}) transactions, up to the GTID"
+
+    def assert_quick_demotion(self, name):
+        """A shutdown that waits for a dump thread is ended by force, and so never completes."""
+        text = (self.site.data(name) / ".koi/server.log").read_text(errors="replace")
+        # A standby is stopped by a signal, whose sender is unknown.
+        _, *shutdowns = re.split(r"initiated by: (?!unknown)", text)
+        self.assertNotEqual([], shutdowns)
+        self.assertIn("Shutdown complete", shutdowns[-1].split("Starting MariaDB")[0])
