@@ -31,6 +31,11 @@ record LiveClusterMembers(Self self, ClusterState state, Backend store, Links li
     return groupPeers(now).distantAddresses(group);
   }
 
+  @Override
+  public String replicas(GroupName group, Moment now) {
+    return groupPeers(now).replicas(group, now);
+  }
+
   private GroupPeers groupPeers(Moment now) {
     NodeName own = self.settings().name();
     return new GroupPeers(own, state.agreed(), names(), state.heard(), links.paths(now));

@@ -16,4 +16,7 @@ public interface ClusterMembers {
 
   /** See {@link GroupPeers#distantAddresses}. */
   String distantAddresses(GroupName group, Moment now);
+
+  /** See {@link GroupPeers#replicas}. */
+  String replicas(GroupName group, Moment now);
 }

@@ -4,6 +4,7 @@ import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.ReplicaSet;
@@ -29,6 +30,7 @@ public record GroupPeers(
     NodeName self, Agreed agreed, Collection<NodeName> members, Heard heard, List<Path> paths) {
 
   static final String VARIABLE = "KOI_PEERS";
+  static final String REPLICAS_VARIABLE = "KOI_REPLICAS";
   static final String DISTANT_VARIABLE = "KOI_DISTANT_ADDRESSES";
 
   /** Shorter than the life of a learned path, so that a silent node's addresses go all at once. */
@@ -66,6 +68,24 @@ public record GroupPeers(
         .filter(node -> !node.getKey().equals(self) && (spec == null || spec.allows(node.getKey())))
         .map(node -> node.getKey().text() + "=" + String.join(",", node.getValue()))
         .collect(Collectors.joining(" "));
+  }
+
+  /** The other nodes that had the group's replicated service when they were last heard. */
+  public String replicas(GroupName group, Moment now) {
+    GroupSpec spec = agreed.spec().group(group);
+    SortedSet<String> names = new TreeSet<>();
+    for (Peer peer : heard.reporting(group)) {
+      GroupReport report = peer.group(group);
+      NodeName name = peer.card().name();
+      if (report != null
+          && report.replica() != null
+          && !name.equals(self)
+          && (spec == null || spec.allows(name))
+          && (members.contains(name) || peer.isFresh(now, SILENCE))) { // not one that was removed
+        names.add(name.text());
+      }
+    }
+    return String.join(" ", names);
   }
 
   /**

@@ -230,7 +230,9 @@ final class ReplicaWorker {
 
   /** For the scripts that start or check the service. */
   Map<String, String> peerVariables(Moment now) {
-    return Map.of(GroupPeers.VARIABLE, members.peers(group, now));
+    return Map.of(
+        GroupPeers.VARIABLE, members.peers(group, now),
+        GroupPeers.REPLICAS_VARIABLE, members.replicas(group, now));
   }
 
   /** For {@code demote}, which must not wait for these nodes (SAFETY C1). */

@@ -42,9 +42,18 @@ public record Standbys(String setting, List<String> names) {
             + HexFormat.of().formatHex(Checksums.sha256().digest(node.getBytes(UTF_8)), 0, 12);
   }
 
-  /** The slots that a master needs. A member that is down needs its WAL when it returns. */
+  /**
+   * The slots that a master needs, the most important first. A member that is down needs its WAL
+   * when it returns, and so does a replica that acknowledges nothing.
+   */
   public static List<String> wantedSlots(Invocation call) {
-    return others(call, call.get("KOI_SYNC_STANDBYS") + " " + call.get("KOI_SET_MEMBERS"));
+    return others(
+        call,
+        String.join(
+            " ",
+            call.get("KOI_SYNC_STANDBYS"),
+            call.get("KOI_SET_MEMBERS"),
+            call.get("KOI_REPLICAS")));
   }
 
   /** The slots of the cluster's members. A former member counts for as long as it is a standby. */

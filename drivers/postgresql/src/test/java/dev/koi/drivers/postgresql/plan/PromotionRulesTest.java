@@ -99,4 +99,10 @@ class PromotionRulesTest {
                 .orElse(0L))
         .isEqualTo(start);
   }
+
+  @Test
+  void aNewMasterHasSlotsForAllReplicasAndForTheSetFirst() {
+    var call = Examples.call("promote", "KOI_SYNC_STANDBYS=y KOI_SET_MEMBERS=z KOI_REPLICAS=d");
+    assertThat(Standbys.wantedSlots(call)).containsExactly("koi_y", "koi_z", "koi_d");
+  }
 }
