@@ -199,6 +199,7 @@ class LifecycleTest {
     assertThat(first.getLast())
         .isInstanceOfSatisfying(
             JoinAnswer.Granted.class, g -> assertThat(g.keyFile()).isEqualTo(OLD.text()));
+    assertThat(((JoinAnswer.Granted) first.getLast()).allowsDistant()).isTrue();
     cluster.order(Request.of(Command.MEMBER_TRANSFER));
     cluster.world.pass(Duration.ofSeconds(1));
     assertThat(join(token, "first")).hasAtLeastOneElementOfType(JoinAnswer.Granted.class);

@@ -23,6 +23,7 @@ import dev.koi.config.TiebreakText;
 import dev.koi.config.join.JoinAnswer;
 import dev.koi.config.join.JoinRequest;
 import dev.koi.config.join.JoinToken;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
@@ -214,6 +215,15 @@ final class JoinCommand implements Callable<Integer>, Documented {
         new JoinClient(Objects.requireNonNullElse(options.timeout, PATIENCE), progress)
             .ask(parsed, request);
     return switch (result.answer()) {
+      case JoinAnswer.Granted grant when distant && !grant.allowsDistant() -> {
+        files.abandon();
+        yield reply.failed(
+            ("--distant needs feature level %d: below it the node could get a vote. No file is"
+                 + " written.\n"
+                 + "next: in the cluster, run `koi member remove %s`, upgrade every node, and run"
+                 + " `koi upgrade finalize`; then join with a new token")
+                .formatted(FeatureLevel.DISTANT_NODES, self));
+      }
       case JoinAnswer.Granted grant -> {
         List<String> said = new ArrayList<>();
         List<Endpoint> transport =

@@ -14,6 +14,7 @@ public sealed interface JoinAnswer {
    *
    * @param keyFile its text; null if the cluster uses a password
    * @param notes for the person who joins the node
+   * @param allowsDistant whether the feature level keeps a distant node from getting a vote
    */
   record Granted(
       int clusterId,
@@ -23,8 +24,22 @@ public sealed interface JoinAnswer {
       List<NodeName> electors,
       String profile,
       List<String> notes,
-      Tiebreak tiebreak)
+      Tiebreak tiebreak,
+      boolean allowsDistant)
       implements JoinAnswer {
+
+    /** Of a cluster that has no distant nodes yet. */
+    public Granted(
+        int clusterId,
+        @Nullable String keyFile,
+        @Nullable String password,
+        List<Endpoint> transport,
+        List<NodeName> electors,
+        String profile,
+        List<String> notes,
+        Tiebreak tiebreak) {
+      this(clusterId, keyFile, password, transport, electors, profile, notes, tiebreak, false);
+    }
 
     public Granted {
       transport = List.copyOf(transport);

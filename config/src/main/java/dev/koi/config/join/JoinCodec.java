@@ -17,6 +17,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class JoinCodec {
 
+  /** Among the notes of a grant, this word stands for {@code allowsDistant}. */
+  private static final String ALLOWS_DISTANT = "+distant";
+
   private JoinCodec() {}
 
   static byte[] encode(JoinRequest request) {
@@ -65,7 +68,8 @@ final class JoinCodec {
                   .addAllElectors(granted.electors().stream().map(NodeName::text).toList())
                   .setProfile(granted.profile())
                   .setTiebreak(granted.tiebreak().usesStore() ? granted.tiebreak().word() : "")
-                  .addAllNotes(granted.notes()));
+                  .addAllNotes(granted.notes())
+                  .addAllNotes(granted.allowsDistant() ? List.of(ALLOWS_DISTANT) : List.of()));
       case JoinAnswer.Refused refused -> out.setRefused(refused.why());
       case JoinAnswer.Retry retry ->
           out.setRetry(
@@ -101,8 +105,9 @@ final class JoinCodec {
         read(p.getTransportList()),
         p.getElectorsList().stream().map(NodeName::new).toList(),
         p.getProfile(),
-        p.getNotesList(),
-        p.getTiebreak().isEmpty() ? Tiebreak.NONE : TiebreakChoice.parse(p.getTiebreak()).kind());
+        p.getNotesList().stream().filter(note -> !note.equals(ALLOWS_DISTANT)).toList(),
+        p.getTiebreak().isEmpty() ? Tiebreak.NONE : TiebreakChoice.parse(p.getTiebreak()).kind(),
+        p.getNotesList().contains(ALLOWS_DISTANT));
   }
 
   private static List<JoinProto.JoinEndpoint> write(List<Endpoint> endpoints) {

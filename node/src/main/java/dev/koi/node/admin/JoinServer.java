@@ -275,7 +275,10 @@ final class JoinServer {
             List.copyOf(electors),
             configuration.time().profile(),
             notCopied(configuration),
-            configuration.cluster().tiebreak());
+            configuration.cluster().tiebreak(),
+            // An older joiner would not understand it.
+            Math.min(member.requiredLevel(), asked.request().supportedLevel())
+                >= FeatureLevel.DISTANT_NODES);
     grants.put(asked.joinerKey(), answer(from, asked, answer));
     if (grants.size() > MAX_REMEMBERED_GRANTS) {
       grants.pollFirstEntry();
