@@ -235,7 +235,7 @@ _koi_options() {
     'koi doctor') echo '--bundle -c --color -d --debug -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
     'koi exec') echo '-c --color -d --debug -f --file -h --help --group --if-master -C --no-color -o --output -q --quiet' ;;
     'koi backup') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
-    'koi restore') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --overwrite --yes' ;;
+    'koi restore') echo '-c --color -d --debug -f --file -h --help --main-site-is-off -C --no-color -o --output --overwrite --yes' ;;
     'koi force-new-cluster') echo '-c --color -d --debug -f --file -h --help --main-site-is-off -C --no-color -o --output --yes' ;;
     'koi rejoin') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --yes' ;;
     'koi init') echo '--address --cluster-id -c --color -d --debug --electors --etcd --etcd-prefix -f --file --folder --force -h --help --if-missing --keyfile --last-resort --loopback --name -C --no-color --no-elector --no-runner --no-store -o --output --password --port --profile --tiebreak --zone' ;;

@@ -9,7 +9,7 @@ import dev.koi.wire.api.StatusView;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What {@code koi force-new-cluster} checks, asks and says on a distant node (SAFETY C3). */
+/** What a command that founds a store checks, asks and says on a distant node (SAFETY C3). */
 final class DistantTakeover {
 
   static final String FLAG = "--main-site-is-off";

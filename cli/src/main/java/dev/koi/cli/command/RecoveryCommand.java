@@ -159,9 +159,43 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
         : view.members().stream().map(m -> String.valueOf(m.name())).toList();
   }
 
+  /** A command that begins a new store, which on a distant node is a takeover (SAFETY C3). */
+  abstract static class Founding extends RecoveryCommand {
+
+    @Option(
+        names = DistantTakeover.FLAG,
+        description =
+            "On a distant node: your word that the main site is off and stays off; needed there"
+                + " without a terminal.")
+    private boolean mainSiteIsOff;
+
+    @Override
+    Intent forNode(Configuration.Node node, Intent checked) throws Steps.Failed {
+      if (!node.distant()) {
+        if (mainSiteIsOff) {
+          throw new Steps.Failed(
+              Refusal.NOT_ELIGIBLE, DistantTakeover.FLAG + " is for a node with node.distant");
+        }
+        return checked;
+      }
+      Intent intent =
+          DistantTakeover.check(
+              steps.ask(Request.of(Command.STATUS)).status(), mainSiteIsOff, world);
+      options.yes = mainSiteIsOff; // --yes alone does not say it
+      return checked.backup() == null
+          ? intent
+          : new Intent(
+              checked.question() + "\n" + intent.question(), checked.backup(), intent.next());
+    }
+
+    Founding(RecoveryRequest.Kind kind, Options options, World world) {
+      super(kind, options, world);
+    }
+  }
+
   /** {@code koi restore}. */
   @CommandLine.Command(name = "restore")
-  static final class Restore extends RecoveryCommand {
+  static final class Restore extends Founding {
 
     @Parameters(paramLabel = "FILE", description = "What 'koi backup' wrote.")
     private Path file = Path.of("");
@@ -264,30 +298,7 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
 
   /** {@code koi force-new-cluster}. */
   @CommandLine.Command(name = "force-new-cluster")
-  static final class ForceNewCluster extends RecoveryCommand {
-
-    @Option(
-        names = DistantTakeover.FLAG,
-        description =
-            "On a distant node: your word that the main site is off and stays off; needed there"
-                + " without a terminal.")
-    private boolean mainSiteIsOff;
-
-    @Override
-    Intent forNode(Configuration.Node node, Intent checked) throws Steps.Failed {
-      if (!node.distant()) {
-        if (mainSiteIsOff) {
-          throw new Steps.Failed(
-              Refusal.NOT_ELIGIBLE, DistantTakeover.FLAG + " is for a node with node.distant");
-        }
-        return checked;
-      }
-      Intent intent =
-          DistantTakeover.check(
-              steps.ask(Request.of(Command.STATUS)).status(), mainSiteIsOff, world);
-      options.yes = mainSiteIsOff; // --yes alone does not say it
-      return intent;
-    }
+  static final class ForceNewCluster extends Founding {
 
     ForceNewCluster(Options options, World world) {
       super(RecoveryRequest.Kind.FORCE_NEW_CLUSTER, options, world);

@@ -2,10 +2,19 @@ package dev.koi.cli.command;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.config.recovery.RecoveryRequest;
+import dev.koi.core.agreed.Agreed;
+import dev.koi.core.collect.Bytes;
+import dev.koi.core.store.Store;
+import dev.koi.wire.backup.Backup;
+import dev.koi.wire.store.Image;
+import dev.koi.wire.store.SnapshotCodec;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -56,5 +65,19 @@ class DistantTakeoverTest {
           .contains("the main site is not off: this node hears a");
     }
     assertThat(folder.resolve("recovery")).doesNotExist();
+  }
+
+  @Test
+  void aRestoreNeedsThatWordToo() throws IOException {
+    Bytes state = SnapshotCodec.encode(new Image(new Store(), Agreed.EMPTY));
+    Path file = folder.resolve("backup");
+    Files.write(file, new Backup(Instant.EPOCH, 13, new UUID(0, 1), 5, state).encode());
+    assertThat(Run.koi("restore", file.toString(), "--yes", "-f", conf).err())
+        .contains("needs --main-site-is-off");
+    assertThat(folder.resolve("recovery")).doesNotExist();
+
+    assertThat(Run.koi("restore", file.toString(), "--main-site-is-off", "-f", conf).code())
+        .isZero();
+    assertThat(RecoveryRequest.backupFile(folder)).hasSameBinaryContentAs(file);
   }
 }
