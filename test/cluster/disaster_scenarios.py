@@ -181,7 +181,8 @@ class DisasterScenarios:
         self.site.power_on()
         self.await_problem("a", "GROUP_NO_MASTER", "has taken over")
         self.site.link(up=False)
-        time.sleep(8)  # it serves nothing, also without the link
+        time.sleep(8)  # several leases: it serves nothing, also without the link
+        self.assertIn("has taken over", self.site["a"].run("koi", "elect", *CONF).stdout)
         self.site.link(up=True)
         probe.stop()
         self.assertEqual([], probe.acknowledged)

@@ -34,6 +34,7 @@ final class Oracle {
   private final List<Violation> violations = new ArrayList<>();
   private final List<Overlap> overlaps = new ArrayList<>();
   private long leadersTogetherSince;
+  private boolean severalStores;
   private boolean leadersJudged;
   private Duration leadersMayOverlap = LEADERS_HAND_OVER;
   private boolean gateway;
@@ -186,13 +187,18 @@ final class Oracle {
     }
   }
 
+  /** From now on there may be several stores, each with a leader. */
+  void allowSeveralStores() {
+    severalStores = true;
+  }
+
   /**
    * What a node says about who leads.
    *
    * @param claim null when it says nothing: it is down, or stands still
    */
   void claims(long at, String node, @Nullable Claim claim) {
-    if (!majorities || gateway) {
+    if (!majorities || gateway || severalStores) {
       return;
     }
     boolean wereTogether = leaders.size() > 1;

@@ -54,6 +54,17 @@ final class SimLedger {
     spoilt = true;
   }
 
+  Ledger.@Nullable Found found() {
+    return found;
+  }
+
+  /** Replaces the store while no daemon runs, as a recovery command does. */
+  void install(Ledger.@Nullable Found next, Ledger.Origin from) {
+    found = next;
+    draft = null;
+    origin = from;
+  }
+
   void slow(boolean nowSlow) {
     slow = nowSlow;
   }

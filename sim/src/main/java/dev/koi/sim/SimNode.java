@@ -117,6 +117,10 @@ final class SimNode {
     ledger.lose();
   }
 
+  SimLedger ledger() {
+    return ledger;
+  }
+
   SimScripts scripts() {
     return scripts;
   }

@@ -76,6 +76,12 @@ final class SimReplication {
     return acknowledged;
   }
 
+  /** An administrator accepts the loss of the writes so far. */
+  void acceptLoss() {
+    acknowledged = 0;
+    last = null;
+  }
+
   /** Whether the replica holds every acknowledged write. */
   boolean isComplete(SimReplica replica) {
     return last == null || replica.holds(acknowledged, last);

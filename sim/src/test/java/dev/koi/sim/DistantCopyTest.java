@@ -23,6 +23,9 @@ class DistantCopyTest {
   private static final Shape.Replication DEFAULT =
       ZoneCluster.replication(1, true, OtherZone.PREFER);
 
+  private static final List<String> MAIN = List.of("a", "b", "c");
+  private static final Request ELECT = Request.of(Command.ELECT).acceptingDataLoss();
+
   /** All four found the store, and d then gives up its vote. */
   static ZoneCluster sites(String zones) {
     ZoneCluster sites = new ZoneCluster(zones, DEFAULT, UnaryOperator.identity());
@@ -87,6 +90,94 @@ class DistantCopyTest {
     cluster.settle();
     assertThat(cluster.ask(Request.ofGroup(Command.MOVE, "default", "d")).message())
         .contains("only from feature level 5");
+  }
+
+  @Test
+  void theMainSiteRemembersATakeoverUntilTheDistantNodeIsRemoved() {
+    ZoneCluster sites = returnedAfterTakeover();
+    GroupCluster cluster = sites.cluster;
+    cluster.node("d").crash();
+    sites.data().acceptLoss();
+    MAIN.forEach(cluster::restart);
+    assertThat(cluster.ask(ELECT).message()).contains("has taken over", "koi member remove d");
+    assertThat(cluster.status().problems())
+        .noneMatch(problem -> problem.code().equals("GROUP_PAUSED"))
+        .anyMatch(problem -> problem.text().contains("has taken over"));
+    assertThat(cluster.masters("default")).isEmpty();
+
+    cluster.order(Request.about(Command.MEMBER_REMOVE, "d"));
+    assertThat(cluster.order(ELECT)).contains("is master");
+  }
+
+  @Test
+  void theMainSiteVotesAgainOnlyOnceItHasACopy() {
+    ZoneCluster sites = returnedAfterTakeover();
+    GroupCluster cluster = sites.cluster;
+    for (String name : MAIN) {
+      cluster.send("d", Request.about(Command.STOP, name)); // stands for a long clone
+      cluster.world.pass(Duration.ofMillis(300));
+    }
+    MAIN.forEach(name -> Recoveries.rejoin(cluster.node(name)));
+    cluster.world.pass(Duration.ofSeconds(10));
+    cluster.world.cut(cluster.node("d"), true);
+    cluster.settle();
+    assertThat(cluster.masters("default")).containsExactly("d");
+    cluster.world.cut(cluster.node("d"), false);
+    cluster.settle();
+    assertThat(learners(cluster)).isEqualTo(MAIN);
+
+    MAIN.forEach(name -> cluster.order(Request.about(Command.START, name)));
+    cluster.world.pass(Duration.ofSeconds(10));
+    assertThat(verdict(sites)).as("%s", cluster.problems()).isEqualTo(Verdict.OK);
+    sites.moveTo("a");
+    cluster.settle();
+    assertThat(learners(cluster)).containsExactly("d");
+  }
+
+  @Test
+  void aDistantLeaderOfTheEarlierStoreDoesNotCallTheLaterOneOutdated() {
+    ZoneCluster sites = returnedAfterTakeover();
+    GroupCluster cluster = sites.cluster;
+    orderAt(cluster, "d", Request.of(Command.DEMOTE));
+    List.of("b", "c", "d").forEach(name -> cluster.node(name).crash());
+    sites.data().acceptLoss();
+    Recoveries.forceNewCluster(cluster.node("a"));
+    cluster.settle();
+    cluster.order(ELECT);
+    powerOn(cluster.node("d"));
+    cluster.settle();
+    var status = cluster.await(cluster.send("d", Request.of(Command.STATUS))).status();
+    assertThat(requireNonNull(status).problems())
+        .filteredOn(problem -> problem.code().equals("STORE_FOREIGN"))
+        .singleElement()
+        .satisfies(problem -> assertThat(problem.next()).contains("`koi rejoin` here"));
+  }
+
+  /** The main site was off while d took over, and now hears it. */
+  private static ZoneCluster returnedAfterTakeover() {
+    ZoneCluster sites = sites("main main main far*");
+    GroupCluster cluster = sites.cluster;
+    sites.data().writing = false;
+    MAIN.forEach(name -> cluster.node(name).crash());
+    sites.data().acceptLoss();
+    cluster.world.scene.oracle().allowSeveralStores();
+    Recoveries.forceNewCluster(cluster.node("d"));
+    cluster.settle();
+    orderAt(cluster, "d", ELECT);
+    MAIN.forEach(name -> powerOn(cluster.node(name)));
+    cluster.settle();
+    assertThat(cluster.masters("default")).containsExactly("d");
+    return sites;
+  }
+
+  private static void powerOn(SimNode node) {
+    node.powerOn();
+    node.startDaemon();
+  }
+
+  private static void orderAt(GroupCluster cluster, String node, Request request) {
+    var response = cluster.await(cluster.send(node, request));
+    assertThat(response.code()).as(response.message()).isZero();
   }
 
   /** Gives it some seconds to become OK. */

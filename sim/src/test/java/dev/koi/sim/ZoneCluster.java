@@ -19,6 +19,7 @@ import java.util.function.UnaryOperator;
 final class ZoneCluster {
 
   final GroupCluster cluster;
+  private final List<SimReplication> data = new ArrayList<>();
 
   /**
    * The labels from a on, for the daemons that start from now on; "-" is none, "*" marks distant.
@@ -39,7 +40,8 @@ final class ZoneCluster {
             new Site(labels.size(), List.of(service), true, true),
             world -> {
               world.configures = settings -> changed.apply(labelled(settings));
-              new SimReplication(world.scene, world.nodes, world.network, new Chance(1)).begin();
+              data.add(new SimReplication(world.scene, world.nodes, world.network, new Chance(1)));
+              data().begin();
             });
   }
 
@@ -73,6 +75,10 @@ final class ZoneCluster {
     return settings.with(
         new Configuration(node, c.cluster(), c.service(), c.time(), c.fence(), c.groups()),
         settings.keys());
+  }
+
+  SimReplication data() {
+    return data.getFirst();
   }
 
   void relabel(String node, String zone) {

@@ -4,6 +4,7 @@ import dev.koi.core.etcd.RestoreGuard;
 import dev.koi.core.gateway.GatewayVote;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.raft.Generations;
+import dev.koi.core.recovery.StoreTakeover;
 import java.util.List;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -29,12 +30,18 @@ public sealed interface Backing {
    * @param cluster the store's uuid
    * @param guard against grants that a restore of etcd has removed from the log
    * @param electors as koi.conf lists them
+   * @param takeover null unless it records that a distant node has replaced it
    */
-  record Store(UUID cluster, RestoreGuard guard, List<NodeName> electors, Generations generations)
+  record Store(
+      UUID cluster,
+      RestoreGuard guard,
+      List<NodeName> electors,
+      Generations generations,
+      @Nullable StoreTakeover takeover)
       implements Backing {
     /** Without a tiebreak. */
     public Store(UUID cluster, RestoreGuard guard, List<NodeName> electors) {
-      this(cluster, guard, electors, Generations.ALL);
+      this(cluster, guard, electors, Generations.ALL, null);
     }
 
     /** Of the embedded store. */

@@ -8,6 +8,10 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.recovery.LaterStores;
+import dev.koi.core.recovery.StoreTakeover;
+import dev.koi.core.replication.Condition;
+import dev.koi.core.replication.Replica;
+import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -24,20 +28,73 @@ public final class DistantNodes {
     }
     GroupState group = at.agreed().group(name);
     ReplicaSet set = group.replicas();
-    GroupSpec spec = at.agreed().spec().group(name);
     Peer leader = at.heard().peer(at.settings().self());
     boolean ordered =
         peer.id().equals(group.target())
+            || (group.acceptsLoss() && group.target() == null)
             || (set != null && set.master().id().equals(peer.id()))
             || (leader != null && leader.card().distant())
-            || (spec != null
-                && !spec.runners().isEmpty()
-                && spec.runners().stream().allMatch(runner -> isDistant(at, runner)));
+            || runsOnlyAtDistance(at, name);
     return !ordered;
+  }
+
+  private static boolean runsOnlyAtDistance(Situation at, GroupName name) {
+    GroupSpec spec = at.agreed().spec().group(name);
+    return spec != null
+        && !spec.runners().isEmpty()
+        && spec.runners().stream().allMatch(runner -> isDistant(at, runner));
   }
 
   private static boolean isDistant(Situation at, NodeName name) {
     return at.heard().called(name).stream().anyMatch(peer -> peer.card().distant());
+  }
+
+  /**
+   * Whether the leader is a distant node with data that no ordinary node could take over yet. Votes
+   * for the main site would then only make the service depend on the link (SAFETY C1).
+   */
+  public static boolean leaderHasOnlyCopy(Situation at) {
+    Peer leader = at.heard().peer(at.settings().self());
+    if (leader == null || !leader.card().distant()) {
+      return false;
+    }
+    for (GroupName name : at.agreed().groups().keySet()) {
+      ReplicaSet set = at.agreed().group(name).replicas();
+      if (set != null
+          && set.master().id().equals(leader.id())
+          && at.agreed().spec().isDeclared(name)
+          && !runsOnlyAtDistance(at, name)) {
+        GroupReplicas replicas = GroupReplicas.of(name, at);
+        if (replicas != null && !replicas.isTurnedOff() && !hasOrdinaryCopy(at, replicas, set)) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  private static boolean hasOrdinaryCopy(Situation at, GroupReplicas replicas, ReplicaSet set) {
+    for (Replica node : replicas.heard().reports().keySet()) {
+      ReplicaReport report = replicas.heard().report(node);
+      if (report != null
+          && !isDistant(at, node.name())
+          && replicas.heard().standby(node, set.epoch()) instanceof Condition.Usable
+          && (set.required() > 0 || report.policy().maxLag() != null)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * The takeover that has replaced this store, whether it is heard or recorded; null if none has.
+   */
+  public static @Nullable StoreTakeover takeover(Situation at) {
+    Peer peer = inNewStore(at);
+    if (peer != null) {
+      return new StoreTakeover(peer.card().name(), peer.id());
+    }
+    return at.settings().backing() instanceof Backing.Store store ? store.takeover() : null;
   }
 
   /** A distant node that has left this store for a new one (SAFETY C4); null if none is heard. */

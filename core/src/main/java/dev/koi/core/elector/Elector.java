@@ -23,6 +23,7 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.ElectorReason.Relocation;
+import dev.koi.core.recovery.StoreTakeover;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.Succession;
 import dev.koi.core.replication.Survey;
@@ -84,7 +85,7 @@ public final class Elector {
   private final SortedMap<GroupName, Optional<Preparation>> preparations = new TreeMap<>();
   private final Placement placement;
   private final ResourceLocks locks;
-  private final @Nullable Peer replacedBy;
+  private final @Nullable StoreTakeover replacedBy;
   private boolean prepares = true;
 
   // Of the group that is being evaluated.
@@ -111,7 +112,7 @@ public final class Elector {
     this.ground = Ground.of(situation);
     this.placement = new Placement(situation, pending);
     this.locks = new ResourceLocks(situation, pending);
-    this.replacedBy = DistantNodes.inNewStore(situation);
+    this.replacedBy = DistantNodes.takeover(situation);
   }
 
   /** For a forecast, in which every script succeeds at once. */

@@ -138,10 +138,12 @@ final class ReplicaRules {
     return outcome;
   }
 
-  /** The distant nodes that are no candidates. */
+  /** The distant nodes that are no candidates, or only by the consent to a loss. */
   private Set<NodeName> distant() {
+    boolean acceptsLoss = at.agreed().group(name).acceptsLoss();
     return at.heard().reporting(name).stream()
-        .filter(peer -> DistantNodes.needsOrder(at, peer, name))
+        .filter(
+            peer -> acceptsLoss ? peer.card().distant() : DistantNodes.needsOrder(at, peer, name))
         .map(peer -> peer.card().name())
         .collect(Collectors.toSet());
   }

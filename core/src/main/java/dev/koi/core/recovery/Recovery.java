@@ -94,6 +94,9 @@ public final class Recovery {
       UUID client) {
     JoinRecords records = new JoinRecords(store);
     List<Command> commands = new ArrayList<>(List.of(JoinRecords.markRecovered()));
+    if (StoreTakeover.recordedIn(store) != null) {
+      commands.add(StoreTakeover.forget());
+    }
     records.nodes().stream()
         .filter(isOurs.negate())
         .forEach(n -> commands.add(JoinRecords.forget(n.name())));

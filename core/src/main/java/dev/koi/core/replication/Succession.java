@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  * @param acceptsLoss whether {@code --accept-data-loss} was given
  * @param lagLimit with the last known position of the master; null unless replication is
  *     asynchronous
- * @param distant the nodes whose answers are not worth any delay (SAFETY C1)
+ * @param distant the nodes whose answers are not worth any delay (SAFETY C1). With {@code
+ *     acceptsLoss} they are awaited, and chosen only if they lose less than all others (C2)
  */
 public record Succession(
     Survey survey,
@@ -146,11 +147,18 @@ public record Succession(
   }
 
   private List<NodeName> nearby(List<NodeName> nodes) {
-    return nodes.stream().filter(node -> !distant.contains(node)).toList();
+    return nodes.stream().filter(node -> acceptsLoss || !distant.contains(node)).toList();
+  }
+
+  private boolean isNearby(Replica node) {
+    return !distant.contains(node.name());
   }
 
   private Outcome highest(boolean patient) {
-    Replica best = best(node -> survey.asCandidate(node) instanceof Condition.Usable, byPosition());
+    Replica best =
+        best(
+            node -> survey.asCandidate(node) instanceof Condition.Usable,
+            Comparator.comparing(this::isNearby).thenComparing(byPosition()));
     if (best != null) {
       return new Grant(best, Objects.requireNonNull(answer(best)), false);
     }
@@ -215,6 +223,7 @@ public record Succession(
   /** Of two replicas with the same data, the one that has less to apply is master sooner. */
   private Comparator<Replica> byPosition() {
     return Comparator.comparing((Replica node) -> Objects.requireNonNull(answer(node)))
+        .thenComparing(this::isNearby)
         .thenComparing(node -> finalAnswer(node).backlog(), Comparator.reverseOrder());
   }
 
@@ -231,7 +240,8 @@ public record Succession(
     return first
         .thenComparing(this::estimate)
         .thenComparing(node -> answer(node) != null)
-        .thenComparing(node -> answer(node) == null ? lineage(node) : Epoch.NONE);
+        .thenComparing(node -> answer(node) == null ? lineage(node) : Epoch.NONE)
+        .thenComparing(this::isNearby);
   }
 
   /** Whether it was a standby at a hand-back, and has followed nobody since (SAFETY D10). */

@@ -48,6 +48,9 @@ public final class JoinService {
   /** Called at least with every heartbeat, so nobody has to wake for it. */
   public void step(Moment now) {
     KeyValueStore member = members.get();
+    if (member instanceof Member raft) {
+      admission.recordTakeover(raft, now); // at once, since the link may fail again
+    }
     if (member != null && !now.isBefore(due)) {
       due = now.plus(INTERVAL);
       if (member instanceof Member raft) {

@@ -1,5 +1,7 @@
 package dev.koi.node.admin;
 
+import dev.koi.core.elector.DistantNodes;
+import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.join.JoinRecords;
 import dev.koi.core.join.JoinedNode;
@@ -8,6 +10,7 @@ import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.raft.Members;
 import dev.koi.core.raft.MembersChange;
+import dev.koi.core.recovery.StoreTakeover;
 import dev.koi.core.store.Command;
 import dev.koi.core.store.Outcome;
 import dev.koi.core.store.Store;
@@ -57,6 +60,39 @@ final class MemberAdmission {
     }
   }
 
+  /**
+   * Keeps what was heard of a takeover, until that node is heard in this store again (SAFETY C4).
+   */
+  void recordTakeover(Member member, Moment now) {
+    if (!member.leads() || writing) {
+      return;
+    }
+    StoreTakeover recorded = StoreTakeover.recordedIn(member.state().store());
+    if (recorded != null) {
+      Peer peer = cluster.heard().peer(recorded.id());
+      if (peer != null
+          && peer.isFresh(now, cluster.self().patience())
+          && member.cluster().equals(peer.home())) {
+        record(member, StoreTakeover.forget());
+      }
+    } else if (hearsDistantStranger(member)) {
+      Situation at = cluster.situation(now);
+      StoreTakeover heard = at == null ? null : DistantNodes.takeover(at);
+      if (heard != null) {
+        record(member, heard.record());
+      }
+    }
+  }
+
+  private boolean hearsDistantStranger(Member member) {
+    for (Peer peer : cluster.heard().electors()) {
+      if (peer.card().distant() && !member.cluster().equals(peer.home())) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   private void admit(NodeName name, Member member, Moment now) {
     Peer peer = cluster.heard().named(name.text()).orElse(null);
     Seat seat = peer == null ? null : peer.heartbeat().seat();
@@ -79,7 +115,10 @@ final class MemberAdmission {
     } else if (distant ? members.isLearner(id) : members.isVoter(id)) {
       record(member, JoinRecords.clearPending(name));
     } else if (members.isLearner(id)) {
-      member.consensus().change(new MembersChange.Promote(id), fate -> promoted(name, fate), now);
+      Situation at = cluster.situation(now);
+      if (at == null ? !cluster.self().isDistant() : !DistantNodes.leaderHasOnlyCopy(at)) {
+        member.consensus().change(new MembersChange.Promote(id), fate -> promoted(name, fate), now);
+      }
     } else if (!names.contains(name) && names.size() < Member.MOST_MEMBERS) {
       // A member of this name with another id is replaced like one that lost its disk.
       member.consensus().change(new MembersChange.AddLearner(id), _ -> {}, now);

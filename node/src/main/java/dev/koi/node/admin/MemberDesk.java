@@ -11,6 +11,7 @@ import dev.koi.core.raft.MembersChange;
 import dev.koi.core.raft.RaftState;
 import dev.koi.core.reason.English;
 import dev.koi.core.reason.RaftReason;
+import dev.koi.core.recovery.StoreTakeover;
 import dev.koi.core.store.Command;
 import dev.koi.core.time.Moment;
 import dev.koi.node.consensus.Fate;
@@ -21,6 +22,7 @@ import dev.koi.wire.api.MembersView.Role;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +32,7 @@ import org.jspecify.annotations.Nullable;
 final class MemberDesk implements MemberCommands {
 
   private final Member member;
+  private final Duration patience;
   private @Nullable Handover handover;
 
   /**
@@ -40,8 +43,9 @@ final class MemberDesk implements MemberCommands {
    */
   private record Handover(long term, @Nullable MemberId to, Reply reply) {}
 
-  MemberDesk(Member member) {
+  MemberDesk(Member member, Duration patience) {
     this.member = member;
+    this.patience = patience;
   }
 
   @Override
@@ -50,7 +54,7 @@ final class MemberDesk implements MemberCommands {
     switch (request.command()) {
       case MEMBER_LIST -> reply.with(Response.members(view(now)));
       case MEMBER_ADD -> add(name, heard, now, reply);
-      case MEMBER_REMOVE -> remove(name, now, reply);
+      case MEMBER_REMOVE -> remove(name, heard, now, reply);
       case MEMBER_PROMOTE -> promote(name, heard, now, reply);
       case MEMBER_TRANSFER -> transfer(request.node(), now, reply);
       default -> throw new IllegalStateException(request.command().word() + " is not about members");
@@ -89,11 +93,22 @@ final class MemberDesk implements MemberCommands {
     }
   }
 
-  private void remove(String name, Moment now, Reply reply) {
+  private void remove(String name, Heard heard, Moment now, Reply reply) {
     Optional<MemberId> found = named(name);
     JoinRecords records = new JoinRecords(member.state().store());
     NodeName node = found.map(MemberId::name).orElseGet(() -> new NodeName(name));
-    if (records.pending().contains(node)) { // first, or the leader would add it again
+    StoreTakeover takeover = StoreTakeover.recordedIn(member.state().store());
+    if (takeover != null && takeover.name().equals(node)) {
+      Peer peer = heard.peer(takeover.id());
+      if (peer != null && peer.isFresh(now, patience)) {
+        refuse(
+            reply,
+            Refusal.NOT_ELIGIBLE,
+            name + " has taken over with a new store, and is running\nnext: see `koi status`");
+      } else {
+        forget(StoreTakeover.forget(), node, reply);
+      }
+    } else if (records.pending().contains(node)) { // first, or the leader would add it again
       forget(JoinRecords.clearPending(node), node, reply);
     } else if (found.isEmpty() && records.node(node) != null) {
       forget(JoinRecords.forget(node), node, reply);

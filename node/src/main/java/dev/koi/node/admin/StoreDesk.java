@@ -111,7 +111,7 @@ final class StoreDesk implements RequestHandler {
     if (open == null && member != null) {
       MemberCommands members =
           member instanceof Member raft
-              ? new MemberDesk(raft)
+              ? new MemberDesk(raft, cluster.self().patience())
               : new ElectorCommands(cluster, backend, member);
       open = new Open(member, new KeyDesk(member), members);
     }

@@ -13,6 +13,7 @@ import dev.koi.core.message.Claim;
 import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.message.Seat;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.recovery.StoreTakeover;
 import dev.koi.core.time.Moment;
 import dev.koi.core.upgrade.Level1View;
 import dev.koi.node.base.Self;
@@ -48,11 +49,13 @@ public final class StoreAgreement implements Agreement {
   @Override
   public Backing backing() {
     UUID cluster = cluster();
+    KeyValueStore replica = store.replica();
     return new Backing.Store(
         cluster == null ? NOWHERE : cluster,
         store.restoreGuard(),
         self.configuration().cluster().electors(),
-        store.generations());
+        store.generations(),
+        replica == null ? null : StoreTakeover.recordedIn(replica.state().store()));
   }
 
   private @Nullable UUID cluster() {

@@ -1,9 +1,13 @@
 package dev.koi.node.status;
 
+import dev.koi.core.agreed.HighWater;
 import dev.koi.core.elector.DistantNodes;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.problem.ProblemKind;
+import dev.koi.core.recovery.LaterStores;
+import dev.koi.core.recovery.StoreTakeover;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView.Problem;
 import java.util.Optional;
@@ -12,16 +16,25 @@ import java.util.Optional;
 public final class DistantProblems {
 
   /** The advice at the main site. */
-  public static final String REJOIN =
+  private static final String REJOIN =
       "run `koi rejoin` on every voter of the main site; writes that only they have are kept"
           + " (docs/how-to/disaster-recovery.md)";
 
   private DistantProblems() {}
 
+  /** The advice at the main site, with a way on if the distant node is no longer heard. */
+  public static String advice(Situation at) {
+    StoreTakeover takeover = DistantNodes.takeover(at);
+    return takeover == null || DistantNodes.inNewStore(at) != null
+        ? REJOIN
+        : "repair the link, then %s. If %s is lost and stays off, run `koi member remove %s`"
+            .formatted(REJOIN, takeover.name(), takeover.name());
+  }
+
   /** Whether this node leads the store that a distant node has replaced. */
-  static boolean isReplaced(ClusterView cluster, Moment now) {
+  private static boolean isReplaced(ClusterView cluster, Moment now) {
     Situation at = cluster.situation(now);
-    return at != null && DistantNodes.inNewStore(at) != null;
+    return at != null && DistantNodes.takeover(at) != null;
   }
 
   /** Empty unless that peer, which has another store, is at the other site of a takeover. */
@@ -35,7 +48,11 @@ public final class DistantProblems {
               name,
               REJOIN));
     }
-    return cluster.self().isDistant() && !peer.card().distant()
+    Epoch own = HighWater.of(cluster.agreed()).epoch();
+    boolean earlier =
+        own.equals(Epoch.NONE) // this store was just founded
+            || LaterStores.isOfLaterGeneration(own, peer.card().highWater().epoch());
+    return cluster.self().isDistant() && !peer.card().distant() && earlier
         ? Optional.of(
             Problem.of(
                 ProblemKind.STORE_FOREIGN,

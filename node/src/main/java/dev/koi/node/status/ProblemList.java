@@ -4,6 +4,7 @@ import dev.koi.config.Configuration;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
+import dev.koi.core.elector.DistantNodes;
 import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Situation;
@@ -141,9 +142,10 @@ final class ProblemList {
   }
 
   private Problem cause(GroupName group, Obstacle obstacle, Moment now) {
-    if (obstacle instanceof Obstacle.Manual && DistantProblems.isReplaced(cluster, now)) {
+    Situation at = obstacle instanceof Obstacle.Manual ? cluster.situation(now) : null;
+    if (at != null && DistantNodes.takeover(at) != null) {
       return Problem.of(
-          ProblemKind.GROUP_NO_MASTER, "the distant site has taken over", null, DistantProblems.REJOIN);
+          ProblemKind.GROUP_NO_MASTER, "the distant site has taken over", null, DistantProblems.advice(at));
     }
     String command = resumption(group, obstacle);
     if (command != null) {

@@ -27,6 +27,7 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.name.ZoneName;
 import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.reason.English;
+import dev.koi.core.recovery.StoreTakeover;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.node.status.ClusterView;
@@ -76,12 +77,12 @@ final class MasterOrders implements OrderType {
           "This cluster has no group default: name one with --group (`koi group list` shows"
               + " them).");
     }
-    Peer successor = DistantNodes.inNewStore(at);
+    StoreTakeover successor = DistantNodes.takeover(at);
     if (successor != null && request.command() != Command.DEMOTE) {
       return Plan.refused(
           Refusal.NOT_ELIGIBLE,
           "The distant node %s has taken over with a new store.\nnext: %s"
-              .formatted(successor.card().name(), DistantProblems.REJOIN));
+              .formatted(successor.name(), DistantProblems.advice(at)));
     }
     if (at.agreed().maintenance(group)) {
       return Plans.inMaintenance(cluster, group);
