@@ -17,9 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 final class JoinCodec {
 
-  /** Among the notes of a grant, this word stands for {@code allowsDistant}. */
-  private static final String ALLOWS_DISTANT = "+distant";
-
   private JoinCodec() {}
 
   static byte[] encode(JoinRequest request) {
@@ -69,7 +66,7 @@ final class JoinCodec {
                   .setProfile(granted.profile())
                   .setTiebreak(granted.tiebreak().usesStore() ? granted.tiebreak().word() : "")
                   .addAllNotes(granted.notes())
-                  .addAllNotes(granted.allowsDistant() ? List.of(ALLOWS_DISTANT) : List.of()));
+                  .setAllowsDistant(granted.allowsDistant()));
       case JoinAnswer.Refused refused -> out.setRefused(refused.why());
       case JoinAnswer.Retry retry ->
           out.setRetry(
@@ -105,9 +102,9 @@ final class JoinCodec {
         read(p.getTransportList()),
         p.getElectorsList().stream().map(NodeName::new).toList(),
         p.getProfile(),
-        p.getNotesList().stream().filter(note -> !note.equals(ALLOWS_DISTANT)).toList(),
+        p.getNotesList(),
         p.getTiebreak().isEmpty() ? Tiebreak.NONE : TiebreakChoice.parse(p.getTiebreak()).kind(),
-        p.getNotesList().contains(ALLOWS_DISTANT));
+        p.getAllowsDistant());
   }
 
   private static List<JoinProto.JoinEndpoint> write(List<Endpoint> endpoints) {
