@@ -104,6 +104,7 @@ class DistantCopyTest {
         .noneMatch(problem -> problem.code().equals("GROUP_PAUSED"))
         .anyMatch(problem -> problem.text().contains("has taken over"));
     assertThat(cluster.masters("default")).isEmpty();
+    assertThat(cluster.status().verdict()).isEqualTo(Verdict.NO_MASTER);
 
     cluster.order(Request.about(Command.MEMBER_REMOVE, "d"));
     assertThat(cluster.order(ELECT)).contains("is master");

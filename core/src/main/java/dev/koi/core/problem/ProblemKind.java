@@ -480,10 +480,6 @@ public enum ProblemKind {
       "koi has kept a replica's former data. Status says if it may hold writes that the"
           + " master lacks.",
       "`koi replica list` shows it, and `koi replica prune` deletes it."),
-  LOST_WRITES_KEPT(
-      NOTICE,
-      "A replica's former data has writes that a promotion gave up. Status says how many.",
-      "Fetch what you need from that copy, then delete it with `koi replica prune`."),
   DISTANT_COPY_CUT_OFF(
       NOTICE,
       "A distant node hears no leader. Status there says what a takeover would lose.",

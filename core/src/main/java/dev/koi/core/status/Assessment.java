@@ -5,6 +5,7 @@ import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Backing;
+import dev.koi.core.elector.DistantNodes;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.ServiceComparison;
 import dev.koi.core.elector.Situation;
@@ -257,6 +258,10 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
     Electors electors = facts.electors();
     if (electors.founding() || electors.heard() < electors.needed()) {
       return Level.NO_QUORUM;
+    }
+    Situation at = facts.situation();
+    if (at != null && DistantNodes.takeover(at) != null) {
+      return Level.NO_MASTER; // nobody has asked for this manual mode
     }
     if (facts.agreed().maintenance()) {
       return Level.MAINTENANCE;
