@@ -135,7 +135,7 @@ class DisasterScenarios:
         self.assertRegex(notice["text"], self.lost_writes(len(lost)))
         (copy,) = self.site.kept_copies(self.primary)
         self.assertEqual(set(), set(lost) - self.site.kept_rows(self.primary, copy))
-        self.change("replica", "prune", "--yes")
+        self.koi("a", "replica", "prune", "--yes")
 
         new_writer.stop()
         self.move("a", self.write_to(*self.names), "the move back")
