@@ -77,8 +77,11 @@ final class ZoneDistance {
 
   private static Stream<Long> roundTrips(
       Map<String, NodeFacts> facts, StatusView.Node from, StatusView.Node to) {
-    return Stream.ofNullable(facts.get(from.name()))
-        .flatMap(own -> own.paths().stream())
+    NodeFacts own = facts.get(from.name());
+    if (own == null) {
+      return Stream.empty();
+    }
+    return own.paths().stream()
         .filter(path -> path.to().equals(to.name()))
         .flatMap(path -> Stream.ofNullable(path.roundTripMicros()));
   }

@@ -145,7 +145,7 @@ final class ReplicaRules {
         .filter(
             peer -> acceptsLoss ? peer.card().distant() : DistantNodes.needsOrder(at, peer, name))
         .map(peer -> peer.card().name())
-        .collect(Collectors.toSet());
+        .collect(Collectors.toCollection(TreeSet::new));
   }
 
   /** The set that is committed with this grant. */
