@@ -110,6 +110,23 @@ class ScriptsTest(ScriptsCase):
         a.sql("INSERT INTO t VALUES (3)")
         self.assertEqual("INSERT 0 1\n", insert.communicate(timeout=60)[0])
 
+    def test_waiting_commit_ends_when_a_standby_that_has_it_is_named(self):
+        a, b, c = self.a, self.b, self.c
+        self.form(b)
+        a.sync(c)
+        # Nothing else may make the standby report again.
+        a.alter_system("wal_sender_timeout = 0", "autovacuum = off")
+        b.alter_system("wal_receiver_status_interval = 0", "wal_receiver_timeout = 0")
+        writer = a.child("background writer")
+        os.kill(writer, signal.SIGSTOP)
+        try:
+            insert = a.spawn(PROGRAMS / "psql", "-h", a.folder, "-c", "INSERT INTO t VALUES (2)")
+            self.await_rows(b, "1 2")
+            a.sync(b, c)
+            self.assertEqual("INSERT 0 1\n", insert.communicate(timeout=30)[0])
+        finally:
+            os.kill(writer, signal.SIGCONT)
+
     def test_final_position_covers_wal_that_was_not_replayed(self):
         a, b = self.a, self.b
         self.form(b)
