@@ -162,6 +162,19 @@ class DisasterScenarios:
         finally:
             self.site.link(up=True)
 
+    def test_a_restart_and_a_drill_never_make_the_distant_node_master(self):
+        writer = self.write_to(*MAIN)
+        since = len(self.site["d"].said())
+        for words in (("restart", self.site.template), ("drill", "--only", "failover", "--ready", "5m")):
+            done = self.site["a"].run("koi", *words, "--yes", *CONF, seconds=900)
+            self.assertEqual(0, done.returncode, done.stdout)
+            master = self.site.await_replicating()
+            self.assertEqual([], self.lost_rows(writer, master))
+        (group,) = self.site["a"].status()["groups"]
+        self.assertEqual(set(MAIN), {each["node"] for each in group["proofs"] if each["state"] == "proven"})
+        self.assertNotIn("Promoted", self.site["d"].said()[since:])
+        self.assertIn("Promoted", self.site[master].said())
+
     def assert_quick_demotion(self, name):
         """A subclass checks that the server did not wait for the distant node."""
 

@@ -24,13 +24,11 @@ def page(heading):
     return blocks("start/zones.md", heading, **REPLACEMENTS)
 
 
-class ZoneScenarios:
+class StartPage:
     """For a `DefinitionCase` that has `missing`, `new_site`, the page's `heading`, and `start_client`.
 
     That returns the page's shell function `sql`. `keys` replaces the service's key `template`.
     """
-
-    names = tuple(ZONES)
 
     @classmethod
     def setUpClass(cls):
@@ -47,7 +45,7 @@ class ZoneScenarios:
     def follow_the_page(self):
         joins = re.findall(r"--zone (\w+) +(--witness)? *# on (\w)", page("1. Form the cluster")[0])
         self.assertEqual(ZONES, {name: zone for zone, _, name in joins})
-        self.assertEqual(self.site.data_nodes, [name for _, witness, name in joins if not witness])
+        self.assertEqual(["e"], [name for _, witness, name in joins if witness])
         self.site.install("time {\n  profile normal\n}\n", services=False)
         self.settle()
         self.assertEqual("done", self.apply(self.definition())["state"])
@@ -96,6 +94,12 @@ class ZoneScenarios:
         _, read, shown = page("4. Lose a zone")
         self.assertEqual(shown, self.on_client(read))
         self.restore_power()
+
+
+class ZoneScenarios(StartPage):
+    """Two nodes in each of two zones, and a witness."""
+
+    names = tuple(ZONES)
 
     def await_problem(self, code):
         def has_it():

@@ -1,17 +1,16 @@
-"""PostgreSQL in two routed zones with a witness in a third, under a writing client."""
+"""PostgreSQL in three routed zones, under a writing client."""
 
 from definition_case import DefinitionCase
-from zone_scenarios import ZoneScenarios, page
+from zone_scenarios import StartPage, ZoneScenarios, page
 
 from harness.postgresql_site import missing_for_postgresql
-from harness.zone_site import PostgresqlZones
+from harness.zone_site import TWO_AND_A_WITNESS, PostgresqlZones
 
 ALONE = True
 
 
-class PostgresqlZonesTest(ZoneScenarios, DefinitionCase):
+class Postgresql:
     missing = staticmethod(missing_for_postgresql)
-    new_site = PostgresqlZones
     heading = "PostgreSQL"
 
     def keys(self):
@@ -19,3 +18,24 @@ class PostgresqlZonesTest(ZoneScenarios, DefinitionCase):
 
     def start_client(self):
         return page(self.heading)[2]
+
+
+class PostgresqlZonesTest(Postgresql, ZoneScenarios, DefinitionCase):
+    new_site = PostgresqlZones
+
+
+class DataInThreeZonesTest(Postgresql, StartPage, DefinitionCase):
+    names = ("a", "c", "e")
+
+    @classmethod
+    def new_site(cls):
+        return PostgresqlZones({name: TWO_AND_A_WITNESS[name] for name in cls.names}, witnesses=())
+
+    def start_client(self):
+        return super().start_client().replace("10.9.1.2,10.9.2.1,10.9.2.2", "10.9.2.1,10.9.3.1")
+
+    def test_each_zone_loses_its_power_and_no_row_is_lost(self):
+        first = self.primary
+        self.survive("the master's zone", [first])
+        for name in sorted(set(self.names) - {first}):
+            self.survive(f"the zone of {name}", [name])

@@ -58,7 +58,15 @@ class BackupCase(ReplicaCase):
             self.site.psql(node, "SELECT pg_logical_emit_message(true, 'test', '')", "SELECT pg_switch_wal()")
 
     def hide_segment(self, name):
-        """Takes it out of the archive, once it is there, until the test ends."""
+        """Takes it out of the archive until the test ends, once the master cannot archive it again."""
+        master = self.group()["master"]
+        self.switch_wal(master, 6)
+
+        def is_recycled():
+            self.site.psql(master, "CHECKPOINT")
+            return not (self.site.data(master) / "pg_wal" / name).exists()
+
+        self.eventually(is_recycled, f"the master no longer has {name}", 90)
         (segment,) = self.eventually(
             lambda: list(self.repository.glob(f"archive/main/*/*/{name}-*")), "it is archived"
         )
@@ -189,20 +197,18 @@ class ArchiveTest(BackupCase):
         self.primary = self.await_replicating()
         node = next(name for name in self.names if name != self.primary)
         self.operate("backup")
-        label = max(self.repository.glob("archive/main/*/*/*.backup"))
-        self.hide_segment(label.name[:24])
-        self.switch_wal(self.primary, 8)
-        self.site.psql(self.primary, "CHECKPOINT", "CHECKPOINT")
+        self.hide_segment(max(self.repository.glob("archive/main/*/*/*.backup")).name[:24])
         (self.site.data(node) / "real").touch()
         shutil.chown(self.site.data(node) / "real", "postgres")
         since = len(self.site[node].said())
         self.operate("reinit", node, "--yes", "--no-wait")
         self.eventually(lambda: "cloning" in self.site[node].said()[since:], "the master is copied", 180)
+        self.await_problem("The WAL archive lacks", 120)
+        self.doCleanups()
         self.await_replicating()
         self.assertEqual(1, len(list(self.site.data(node).parent.glob("main.old-*/real"))))
         self.assertEqual([], list(self.site.data(node).parent.glob("main.old-0000*")))
         self.eventually(lambda: not self.is_rolling(), "the order has ended")
-        self.doCleanups()
 
     @unittest.skipIf(conda.MISSING, conda.MISSING)
     def test_stanza_of_an_older_version_is_upgraded_only_by_order(self):
