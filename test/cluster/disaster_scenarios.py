@@ -121,6 +121,7 @@ class DisasterScenarios:
         """Steps 3 and 4, once both sites hear each other."""
         self.assertIn("koi rejoin", self.await_problem("a", "STORE_FOREIGN", "has taken over")["next"])
         self.assertIn("koi rejoin", self.await_problem("d", "STORE_FOREIGN")["next"])
+        self.assertIn("koi rejoin", self.await_problem("d", "QUORUM_NOT_REDUNDANT")["next"])
         print(self.site["a"].run("koi", "status", *CONF).stdout, file=sys.stderr)
         refused = self.site["a"].run("koi", "elect", "--accept-data-loss", *CONF)
         self.assertIn("has taken over", refused.stdout)

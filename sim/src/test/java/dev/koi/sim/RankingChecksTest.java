@@ -152,6 +152,21 @@ class RankingChecksTest {
 
   @Test
   @Tag("slow")
+  void anOrderNoLongerHoldsTheGroupOnceTheCheckHasPassed() {
+    start(PLAIN, true);
+    fails = (node, _) -> !node.equals("c");
+    cluster.settle();
+    cluster.move("default", "b");
+    cluster.settle();
+    fails = (_, _) -> false;
+    cluster.settle();
+    fails = (node, _) -> !node.equals("c");
+    cluster.settle();
+    assertThat(cluster.masters("default")).containsExactly("c");
+  }
+
+  @Test
+  @Tag("slow")
   void anOrderKeepsTheGroupOnAWorseNodeAndAFailoverIgnoresTheCheckIfNeedBe() {
     start(PLAIN, true);
     fails = (node, _) -> !node.equals("c");

@@ -118,7 +118,9 @@ class ZonesTest {
     ZoneCluster zones = new ZoneCluster("east east west west -", DEFAULT, UnaryOperator.identity());
     assertThat(zones.await(Verdict.DEGRADED, "ZONE_NOT_SET").problems().getFirst().text())
         .startsWith("No zone is set on e,");
-    zones.relabel("e", "west");
+    assertThat(requireNonNull(zones.cluster.ask(LossForecastTest.ALL).simulate()).summary())
+        .endsWith("No zone is set on e, so the rows of the zones may be wrong.");
+    zones.relabel("e", "West");
     assertThat(zones.await(Verdict.DEGRADED, "QUORUM_NEEDS_ZONE").problems().getFirst().text())
         .startsWith("Zone west has 3 of the 5 voters (c, d, e)");
     assertThat(loss(zones, "west").service()).isEqualTo("stops");

@@ -78,8 +78,13 @@ public record RankingMove(
   static RankingMove of(Situation at, Placement placement, GroupName name, Peer holder) {
     RankingTimers timers = at.leadership().rankingTimers(name);
     RankingResults own = RankingResults.of(holder, name);
-    if (own.failing().isEmpty() || !isMaster(at, name, holder)) {
+    if (!isMaster(at, name, holder)) {
       return calm(own, timers, at.now());
+    }
+    if (own.failing().isEmpty()) {
+      // The order accepted the fault that the node had then, and no later one.
+      boolean passes = own.penalty() + own.suspect() == 0;
+      return calm(own, passes ? timers.withoutOrder() : timers, at.now());
     }
     Candidates candidates = new Candidates(at);
     SortedMap<NodeId, Moment> betterSince = new TreeMap<>();

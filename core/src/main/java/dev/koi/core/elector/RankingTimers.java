@@ -36,6 +36,10 @@ public record RankingTimers(
     return new RankingTimers(betterSince, null, now, false, moves, moved);
   }
 
+  RankingTimers withoutOrder() {
+    return new RankingTimers(betterSince, calmSince, null, recalled, moves, moved);
+  }
+
   RankingTimers recalling() {
     return new RankingTimers(betterSince, calmSince, ordered, true, moves, moved);
   }

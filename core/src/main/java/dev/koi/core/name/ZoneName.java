@@ -1,6 +1,11 @@
 package dev.koi.core.name;
 
-/** The label of nodes that can fail together, such as those of one room or data centre. */
+import java.util.Locale;
+
+/**
+ * The label of nodes that can fail together, such as those of one room or data centre. It is kept
+ * in lower case, so that two spellings never count as two zones.
+ */
 public record ZoneName(String text) implements Comparable<ZoneName> {
 
   /** What a label consists of, for messages. */
@@ -10,6 +15,7 @@ public record ZoneName(String text) implements Comparable<ZoneName> {
     if (!isLegal(text)) {
       throw new IllegalArgumentException("not a zone name: " + text);
     }
+    text = text.toLowerCase(Locale.ROOT);
   }
 
   public static boolean isLegal(String text) {

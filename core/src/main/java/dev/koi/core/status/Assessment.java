@@ -223,7 +223,17 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
       List<NodeName> unknownLearners,
       @Nullable Situation situation,
       Duration patience,
-      Moment now) {}
+      Moment now) {
+
+    /** The nodes that are heard and have no label, apart from distant ones. */
+    public List<NodeName> withoutZone() {
+      return heard.fresh(now, patience).stream()
+          .filter(peer -> peer.card().zone() == null && !peer.card().distant())
+          .map(peer -> peer.card().name())
+          .sorted()
+          .toList();
+    }
+  }
 
   public static Assessment of(Facts facts) {
     List<Cause> causes = causes(facts);

@@ -73,12 +73,7 @@ final class ZoneLosses {
   }
 
   private void findUnlabelled() {
-    List<NodeName> names =
-        facts.heard().fresh(facts.now(), facts.patience()).stream()
-            .filter(peer -> peer.card().zone() == null && !peer.card().distant())
-            .map(peer -> peer.card().name())
-            .sorted()
-            .toList();
+    List<NodeName> names = facts.withoutZone();
     if (!names.isEmpty()) {
       causes.add(new Cause.ZoneNotSet(names));
     }

@@ -78,13 +78,19 @@ final class LossViews {
         .filter(peer -> !facts.replaced().contains(peer.id()))
         .sorted(Comparator.comparing(peer -> peer.card().name().text()))
         .forEach(peer -> losses.add(of(peer)));
-    Zone.all(facts.heard(), facts.replaced()).forEach(zone -> losses.add(of(zone)));
+    List<Zone> zones = Zone.all(facts.heard(), facts.replaced());
+    zones.forEach(zone -> losses.add(of(zone)));
     String gateway = cluster.self().configuration().cluster().gateway();
     if (gateway != null) {
       losses.add(view(gateway, LossView.GATEWAY, forecast.ofGateway()));
     }
-    return new SimulationView(
-        SimulationView.VERSION, summary(losses), List.of(), List.of(), losses, null);
+    String summary = summary(losses);
+    if (!zones.isEmpty() && !facts.withoutZone().isEmpty()) {
+      summary +=
+          " No zone is set on %s, so the rows of the zones may be wrong."
+              .formatted(GroupNames.list(facts.withoutZone()));
+    }
+    return new SimulationView(SimulationView.VERSION, summary, List.of(), List.of(), losses, null);
   }
 
   LossView of(Peer lost) {

@@ -99,6 +99,10 @@ final class QuorumProblems {
       return "%s does not vote yet: once it runs, `koi member promote %s` gives it a vote"
           .formatted(learner.name(), learner.name());
     }
+    if (cluster.self().configuration().node().distant() && electors.known() == 1) {
+      return "once the main site is back, run `koi rejoin` on each of its voters"
+          + " (docs/how-to/disaster-recovery.md)";
+    }
     if (electors.known() == 1 && wantsPair(cluster)) {
       return "add the second node of the pair";
     }
