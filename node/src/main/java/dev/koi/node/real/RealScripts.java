@@ -44,7 +44,7 @@ public final class RealScripts implements Scripts, AutoCloseable {
   private static final long RESTARTS_WITHIN_NANOS = 60_000_000_000L;
 
   /** What the launcher's table holds of a full tail: one so long may lack its beginning. */
-  private static final int TAIL_BYTES = 4096;
+  static final int TAIL_BYTES = 4096;
 
   /** A launch of which something may be left. */
   private static final class Launched {
@@ -267,6 +267,10 @@ public final class RealScripts implements Scripts, AutoCloseable {
     if (launcher != null) {
       launcher.send(frame);
     }
+  }
+
+  ScriptLog.Output output(String label) {
+    return scriptLog.open(label);
   }
 
   private Launched track(long id, String label) {

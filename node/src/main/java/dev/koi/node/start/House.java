@@ -32,6 +32,7 @@ import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
 import dev.koi.node.port.Scripts;
 import dev.koi.node.real.BootId;
+import dev.koi.node.real.ChannelScripts;
 import dev.koi.node.real.EtcdClient;
 import dev.koi.node.real.EtcdModule;
 import dev.koi.node.real.JvmScripts;
@@ -116,7 +117,11 @@ final class House implements AutoCloseable {
       guards = guard != null && node.guards().on() ? doors.opened(guards(plan, guard, disk, from)) : null;
       Scripts launcher =
           none != null ? none : scripts(guard, runDir, guards == null ? null : guards.seats(), from);
-      scripts = new TimedScripts(launcher, measurements);
+      Scripts asked =
+          launcher instanceof RealScripts real
+              ? doors.opened(new ChannelScripts(real, runDir, loop, this::said))
+              : launcher;
+      scripts = new TimedScripts(asked, measurements);
       handovers =
           new RealHandovers(
               origin,

@@ -12,6 +12,13 @@ import java.util.Map;
  */
 public record Invocation(String action, Path folder, Map<String, String> environment) {
 
+  /** The same call with these variables replaced. */
+  public Invocation with(Map<String, String> variables) {
+    Map<String, String> all = new LinkedHashMap<>(environment);
+    all.putAll(variables);
+    return new Invocation(action, folder, all);
+  }
+
   /** The variable's value; empty if it is not set. */
   public String get(String name) {
     return environment.getOrDefault(name, "");

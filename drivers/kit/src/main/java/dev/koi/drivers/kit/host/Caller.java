@@ -17,18 +17,21 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The connection of one script to a resident driver. guard/service/resident.c has the protocol. */
+/**
+ * The connection of a script or a channel to a driver. guard/service/resident.c has the protocol.
+ */
 final class Caller implements Output {
   private static final byte HEARTBEAT = (byte) 255;
 
   private final SocketChannel channel;
+  private boolean gone;
 
   Caller(SocketChannel channel) {
     this.channel = channel;
   }
 
   Invocation read() throws IOException {
-    InputStream in = new BufferedInputStream(Channels.newInputStream(channel));
+    InputStream in = new BufferedInputStream(Channels.newInputStream(channel), 2048);
     String action = word(in);
     Path folder = Path.of(word(in));
     Map<String, String> environment = new HashMap<>();
@@ -62,6 +65,12 @@ final class Caller implements Output {
     send(new byte[] {0, (byte) code});
   }
 
+  /** Whether the other side has closed the connection. */
+  synchronized boolean isGone() {
+    heartbeat();
+    return gone;
+  }
+
   private synchronized void send(byte[] bytes) {
     try {
       for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) {
@@ -70,6 +79,7 @@ final class Caller implements Output {
     } catch (IOException _) {
       // The script has ended. If its call could change anything, the kernel is killing this
       // process.
+      gone = true;
     }
   }
 }

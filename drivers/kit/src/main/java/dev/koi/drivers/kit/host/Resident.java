@@ -1,9 +1,12 @@
 package dev.koi.drivers.kit.host;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.io.Background;
 import dev.koi.drivers.kit.io.Time;
 import java.io.IOException;
+import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -27,6 +30,7 @@ final class Resident {
   private final ExecutorService threads =
       Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
   private final Set<Caller> callers = ConcurrentHashMap.newKeySet();
+  private final Set<Caller> statusOnChannels = ConcurrentHashMap.newKeySet();
   private volatile @Nullable Invocation lastCall;
   private volatile long lastActive = Time.millis();
   private boolean ending;
@@ -83,10 +87,16 @@ final class Resident {
     Caller caller = new Caller(channel);
     try (channel) {
       Invocation call = caller.read();
-      if (admit(caller)) {
+      // A `status` that koi has given up must not overlap a later action. A script that gets no
+      // answer kills this process.
+      if (statusOnChannels.stream().noneMatch(Caller::isGone) && admit(caller)) {
         lastCall = call;
         caller.heartbeat();
-        caller.exit(DriverMain.perform(driver, call, caller, caller));
+        int code = DriverMain.perform(driver, call, caller, caller);
+        caller.exit(code);
+        if (call.has("KOI_CHANNEL") && (code == 0 || code == 90 || code == 91)) {
+          threads.execute(() -> answerOnChannel(call));
+        }
       }
     } catch (IOException _) {
       // The script ended before it had sent its whole call, so nothing was begun.
@@ -94,5 +104,37 @@ final class Resident {
       lastActive = Time.millis();
       callers.remove(caller);
     }
+  }
+
+  /** Answers in place of that script, until the daemon closes the connection. */
+  private void answerOnChannel(Invocation script) {
+    try (SocketChannel channel =
+        SocketChannel.open(UnixDomainSocketAddress.of(script.get("KOI_CHANNEL")))) {
+      channel.write(UTF_8.encode(script.get("KOI_CHANNEL_KEY")));
+      Caller daemon = new Caller(channel);
+      while (answered(daemon, script.with(daemon.read().environment()))) {
+        lastActive = Time.millis();
+      }
+    } catch (IOException _) {
+      // The daemon runs the script instead.
+    }
+  }
+
+  private boolean answered(Caller daemon, Invocation call) {
+    if (call.action().equals("status")) {
+      statusOnChannels.add(daemon);
+    }
+    int code;
+    try {
+      if (!admit(daemon)) {
+        return false;
+      }
+      code = DriverMain.perform(driver, call, daemon, daemon);
+    } finally {
+      statusOnChannels.remove(daemon);
+      callers.remove(daemon);
+    }
+    daemon.exit(code);
+    return true;
   }
 }
