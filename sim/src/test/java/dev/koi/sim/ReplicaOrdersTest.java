@@ -221,6 +221,20 @@ class ReplicaOrdersTest {
 
   @Tag("slow")
   @Test
+  void aDrainWaitsForStandbysThatAreLateWithTheirPositions() {
+    start(true);
+    long drain = cluster.send("a", Request.about(Command.DRAIN, "c"));
+    for (int i = 0; i < 1000 && data.master() != null; i++) {
+      cluster.world.pass(Duration.ofMillis(1));
+    }
+    List.of("a", "b").forEach(name -> replica(name).positionFails = true);
+    cluster.world.pass(Duration.ofSeconds(3));
+    List.of("a", "b").forEach(name -> replica(name).positionFails = false);
+    assertThat(cluster.await(drain).message()).contains("c is drained", "moved to");
+  }
+
+  @Tag("slow")
+  @Test
   void aCompleteReplicaThatIsDrainedIsUndrainedAsAdvised() {
     leaveAllDataToB(() -> cluster.order(Request.about(Command.DRAIN, "b")));
     assertThat(blockage().next()).isEqualTo("run `koi undrain b`");

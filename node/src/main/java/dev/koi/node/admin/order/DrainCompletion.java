@@ -37,6 +37,9 @@ final class DrainCompletion implements Plan.Completion {
   /** A standby may be unfit for a moment; for so long that is not reported as an obstacle. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
+  /** Once the master has stopped, busy standbys may need longer for their final positions. */
+  private static final Duration GRACE_WITHOUT_MASTER = Duration.ofSeconds(10);
+
   private final ClusterView cluster;
   private final Set<NodeId> nodes;
   private final String subject;
@@ -93,7 +96,12 @@ final class DrainCompletion implements Plan.Completion {
     }
     Moment since = stuckSince == null ? now : stuckSince;
     stuckSince = since;
-    return !stuck.isEmpty() && now.since(since).compareTo(GRACE) < 0 ? null : answer(moved, stuck);
+    boolean vacant =
+        stuck.values().stream()
+            .flatMap(List::stream)
+            .anyMatch(group -> at.agreed().group(group).holder() == null);
+    Duration grace = vacant ? GRACE_WITHOUT_MASTER : GRACE;
+    return !stuck.isEmpty() && now.since(since).compareTo(grace) < 0 ? null : answer(moved, stuck);
   }
 
   /** Why the group gets no master on another node; null if it is on its way. */
