@@ -334,6 +334,11 @@ const char *find_trees(void) {
   return "it has no cgroup.kill, which takes Linux 5.14";
 }
 
+const char *cgroup_hierarchy(void) {
+  if (access("/sys/fs/cgroup/unified/cgroup.procs", F_OK) == 0) return "/sys/fs/cgroup/unified";
+  return access("/sys/fs/cgroup/cgroup.procs", F_OK) == 0 ? "/sys/fs/cgroup" : "/sys/fs/cgroup/systemd";
+}
+
 const char *guards_cgroup(const char *file) {
   static char path[1200];
   snprintf(path, sizeof path, "%s-guard/%s", board->trees, file);

@@ -69,6 +69,9 @@ int refusal(const struct seat *s);
 /* Sets the folder for the trees; or says why there is none. */
 const char *find_trees(void);
 
+/* Where systemd's cgroups are mounted. */
+const char *cgroup_hierarchy(void);
+
 const char *guards_cgroup(const char *file);
 
 /* So that it can be removed. */

@@ -25,11 +25,6 @@ static char own_cgroup[1024], named_cgroup[PATH_MAX];  /* below that; the second
 static uint64_t kill_service_at, kill_all_at;          /* CLOCK_MONOTONIC */
 static uint64_t first_tick;                            /* when this removal began, as /proc counts */
 
-static const char *find_hierarchy(void) {
-  if (access("/sys/fs/cgroup/unified/cgroup.procs", F_OK) == 0) return "/sys/fs/cgroup/unified";
-  return access("/sys/fs/cgroup/cgroup.procs", F_OK) == 0 ? "/sys/fs/cgroup" : "/sys/fs/cgroup/systemd";
-}
-
 static void read_cgroup_of(const char *file, char *cgroup, size_t size) {
   char text[4096] = "\n";
   read_text(file, text + 1, sizeof text - 1);
@@ -77,9 +72,19 @@ struct scan {
   uint64_t oldest; /* when the oldest process began */
 };
 
-static bool is_client(const struct process *p) {
+/* With `--cgroups=split`, as in a Quadlet, Podman keeps the container in the unit's cgroup. */
+static bool keeps_container_in_unit(pid_t pid) {
+  static const char one_word[] = "\0--cgroups=split", two_words[] = "\0--cgroups\0split";
+  char path[32], line[16384];
+  snprintf(path, sizeof path, "/proc/%d/cmdline", pid);
+  size_t length = read_text(path, line, sizeof line);
+  return memmem(line, length, one_word, sizeof one_word) != NULL
+      || memmem(line, length, two_words, sizeof two_words) != NULL;
+}
+
+static bool is_client(pid_t pid, const struct process *p) {
   for (size_t i = 0; i < sizeof CONTAINER_CLIENTS / sizeof *CONTAINER_CLIENTS; i++) {
-    if (strcmp(p->name, CONTAINER_CLIENTS[i]) == 0) return true;
+    if (strcmp(p->name, CONTAINER_CLIENTS[i]) == 0) return !keeps_container_in_unit(pid);
   }
   return false;
 }
@@ -90,7 +95,7 @@ static void visit_process(pid_t pid, struct scan *scan) {
   int handle = pid > 0 ? handle_of(pid) : -1;
   if (handle < 0) return;
   if (read_process(pid, &p) == 1) {
-    bool client = is_client(&p);
+    bool client = is_client(pid, &p);
     scan->has_client |= client;
     scan->main_is_client |= client && pid == scan->main;
     if (p.begun < scan->oldest) scan->oldest = p.begun, scan->oldest_is_client = client;
@@ -176,7 +181,7 @@ static int stop_and_kill(void) {
 
 int remove_unit(const char *name, bool cut, uint64_t time) {
   uint64_t begun = read_clock(CLOCK_MONOTONIC);
-  hierarchy = find_hierarchy();
+  hierarchy = cgroup_hierarchy();
   read_cgroup_of("/proc/self/cgroup", own_cgroup, sizeof own_cgroup);
   find_cgroup_by_name(name);
   if (cut) {

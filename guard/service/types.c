@@ -59,7 +59,7 @@ int adapt_service(int count, char **words) {
     struct request r = {words[0], words[2], strtoull(words[1], NULL, 10) * MILLI, words + 5};
     const char *codes = words[3], *type = words[4];
     if (strcmp(type, "script") == 0) return translate(codes, control_scripts(&r));
-    if (strcmp(type, "systemd") == 0) return translate(codes, control_unit(&r));
+    if (strcmp(type, "systemd") == 0) return translate(codes, control_unit_with_containers(&r));
     if (strcmp(type, "ocf") == 0) return translate(codes, control_agent(&r));
     if (strcmp(type, "run") == 0 && count >= 8) return translate(codes, control_program(&r));
   }

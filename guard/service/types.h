@@ -28,6 +28,7 @@ struct request {
 int control_scripts(const struct request *r);
 int control_program(const struct request *r);
 int control_unit(const struct request *r);
+int control_unit_with_containers(const struct request *r);
 int control_agent(const struct request *r);
 
 /* Waits for a child: its exit code, or NOT_RUN if a signal ended it. */

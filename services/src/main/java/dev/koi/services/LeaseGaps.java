@@ -19,6 +19,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +48,13 @@ public final class LeaseGaps {
 
   private static final Pattern CONTAINER_CLIENT =
       Pattern.compile("(?<![\\w.-])(docker|docker-compose|podman|nerdctl|ctr)(?=\\s)");
+
+  /** Podman keeps such a container in the unit's cgroup, as it does for a Quadlet. */
+  private static final Pattern IN_UNIT = Pattern.compile("/podman run .*--cgroups[= ]split ");
+
+  /** With these Podman starts a container again, also from outside the unit. */
+  private static final Pattern PODMAN_RESTARTS =
+      Pattern.compile(" --restart[= ](?!no |never )| --health-on-failure[= ]restart ");
 
   private static final Set<String> BOOT_TARGETS =
       Set.of("multi-user.target", "graphical.target", "default.target");
@@ -112,7 +120,7 @@ public final class LeaseGaps {
   /** For the leftovers that koi.conf names: a sentence for each gap, with what would close it. */
   public List<String> ofGroup() {
     return ofGroup.stream()
-        .flatMap(this::ofLeftover)
+        .flatMap(each -> ofLeftover(each, false))
         .map(gap -> "group " + group + ": " + gap)
         .toList();
   }
@@ -137,15 +145,18 @@ public final class LeaseGaps {
       gaps.add(unfenced);
     }
     boolean onMaster = options.role() == null || options.role() == ServiceRole.MASTER;
+    boolean namesContainers =
+        leftovers.stream().anyMatch(leftover -> leftover.kind() == Leftover.Kind.DOCKER);
     switch (options.type()) {
       case ServiceType.Systemd systemd when onMaster -> {
         leftovers.add(Leftover.named(systemd.unit()));
         startAtBoot(systemd.unit()).forEach(gaps::add);
       }
-      case ServiceType.Run run when onMaster && runsContainer(String.join(" ", run.command())) ->
+      case ServiceType.Run run
+          when onMaster && !namesContainers && runsContainer(String.join(" ", run.command())) ->
           gaps.add(
-              "killing its command does not end the container; run it as a unit with `type"
-                  + " systemd`, and "
+              "killing its command does not end the container; use the template container, or run"
+                  + " it as a unit with `type systemd`, and "
                   + remedy);
       case ServiceType.Ocf ocf
           when onMaster || (promotable && options.role() == ServiceRole.ANY) -> {
@@ -166,7 +177,10 @@ public final class LeaseGaps {
     if (volumes != null && leftovers.remove(Leftover.named("/dev/" + volumes))) {
       lateWrites("deactivating the volume group " + volumes).forEach(gaps::add);
     }
-    leftovers.stream().distinct().flatMap(this::ofLeftover).forEach(gaps::add);
+    leftovers.stream()
+        .distinct()
+        .flatMap(each -> ofLeftover(each, namesContainers))
+        .forEach(gaps::add);
     return gaps.stream().map(gap -> "service " + name + " of " + group + ": " + gap).toList();
   }
 
@@ -176,16 +190,21 @@ public final class LeaseGaps {
         .formatted(kind.word(), disk, group, hasStore ? ", or class fence with a fence agent" : "");
   }
 
-  private Stream<String> ofLeftover(Leftover leftover) {
+  private Stream<String> ofLeftover(Leftover leftover, boolean namesContainers) {
     return switch (leftover.kind()) {
       case ADDRESS, ROUTE -> Stream.empty();
       case MOUNT -> lateWrites("unmounting " + leftover);
-      case UNIT -> ofUnit(leftover.name(), new HashSet<>());
+      case UNIT -> ofUnit(leftover.name(), namesContainers, new HashSet<>());
+      case DOCKER ->
+          withoutReset(
+              ("koi kills the containers of %s, but a Docker that hangs during a start can finish"
+ + " it after a failover")
+                  .formatted(leftover));
     };
   }
 
   /** The gaps of the unit, and of those that are PartOf= it and not yet among {@code seen}. */
-  private Stream<String> ofUnit(String unit, Set<String> seen) {
+  private Stream<String> ofUnit(String unit, boolean namesContainers, Set<String> seen) {
     if (!seen.add(unit)) {
       return Stream.empty();
     }
@@ -198,11 +217,12 @@ public final class LeaseGaps {
     } catch (IOException e) {
       return withoutReset("systemctl does not tell how " + unit + " ends (" + e.getMessage() + ")");
     }
-    List<String> gaps = new ArrayList<>(ofProperties(unit, shown).toList());
+    List<String> gaps = new ArrayList<>(ofProperties(unit, shown, namesContainers).toList());
     for (String part : shown.getOrDefault("ConsistsOf", "").split(" ", -1)) {
       if (!part.isEmpty()) {
         // systemctl puts a name with a backslash in double quotes, and doubles the backslash.
-        ofUnit(part.replace("\"", "").replace("\\\\", "\\"), seen).forEach(gaps::add);
+        ofUnit(part.replace("\"", "").replace("\\\\", "\\"), namesContainers, seen)
+            .forEach(gaps::add);
       }
     }
     return gaps.stream();
@@ -242,13 +262,36 @@ public final class LeaseGaps {
     return shown;
   }
 
-  private Stream<String> ofProperties(String unit, Map<String, String> shown) {
+  private Stream<String> ofProperties(
+      String unit, Map<String, String> shown, boolean namesContainers) {
     if (unit.endsWith(".target") && shown.getOrDefault("ConsistsOf", "").isBlank()) {
       return Stream.of(
           "stopping " + unit + " stops no service; write PartOf=" + unit + " in their units");
     }
-    if (runsContainer(shown.getOrDefault("ExecStart", "") + shown.getOrDefault("ExecStop", ""))) {
-      return withoutReset(unit + " runs a container, which koi cannot kill");
+    String start = shown.getOrDefault("ExecStart", "");
+    if (IN_UNIT.matcher(start).find()) {
+      return PODMAN_RESTARTS.matcher(start).find()
+          ? Stream.of(
+              ("Podman may start the container of %s without koi; remove its --restart or"
+ + " HealthOnFailure=restart")
+                  .formatted(unit))
+          : Stream.empty();
+    }
+    Matcher client = CONTAINER_CLIENT.matcher(start + shown.getOrDefault("ExecStop", ""));
+    if (client.find()) {
+      if (!client.group().startsWith("docker")) {
+        return withoutReset(
+            unit
+                + " runs a container, which koi cannot kill, unlike one of a Quadlet or of the"
+                + " template container");
+      }
+      // The leftover has a sentence of its own.
+      return namesContainers
+          ? Stream.empty()
+          : withoutReset(
+              unit
+                  + " runs a container, which koi cannot kill unless the service names it or its"
+                  + " Compose project with `leftover docker/NAME`");
     }
     boolean undoneByCommand =
         "oneshot".equals(shown.get("Type")) && !shown.getOrDefault("ExecStop", "").isBlank();

@@ -135,7 +135,7 @@ public final class ServiceKeys {
   static final ServiceKey<Leftover> LEFTOVER =
       key(
               "leftover",
-              new Text<>("address, mount or unit", ServiceValues::leftover),
+              new Text<>("address, mount, unit or `docker/NAME`", ServiceValues::leftover),
               "What koi removes after each demotion, like `group.leftovers`.")
           .with(REPEATABLE)
           .comparing(SettingDigests::leftovers);

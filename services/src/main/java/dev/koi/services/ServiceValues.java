@@ -101,12 +101,14 @@ final class ServiceValues {
 
   static Leftover leftover(String text) {
     if (MOUNT.matcher(text).matches()
+        || text.matches(Leftover.DOCKER + "[A-Za-z0-9][A-Za-z0-9_.-]{0,126}")
         || (UNIT.matcher(text).matches() && UNIT_SUFFIX.matcher(text).matches())) {
       return Leftover.named(text);
     }
     if (text.contains("/") || !NetworkValues.ADDRESS.matcher(text).matches()) {
       throw expected(
-          "an address without a prefix length, the path of a mount, or a systemd unit", text);
+          "an address without a prefix length, the path of a mount, a systemd unit, or docker/NAME",
+          text);
     }
     return Leftover.named(NetworkValues.plainAddress(text));
   }

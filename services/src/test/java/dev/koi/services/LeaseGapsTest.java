@@ -88,6 +88,33 @@ class LeaseGapsTest {
     assertThat(ofUnit("any", "UnitFileState=enabled")).isEmpty();
   }
 
+  @Test
+  void aQuadletHasNoGapUnlessPodmanRestartsIt() throws IOException {
+    String quadlet =
+        "ExecStart={ argv[]=/usr/bin/podman run --rm %s -d app ; }\n"
+            + "ExecStop={ argv[]=podman rm app ; }";
+    assertThat(ofUnit("master", quadlet.formatted("--cgroups=split"))).isEmpty();
+    assertThat(ofUnit("master", quadlet.formatted("--cgroups split --restart=no"))).isEmpty();
+    assertThat(ofUnit("master", quadlet.formatted("--cgroups=split --restart always")))
+        .singleElement()
+        .asString()
+        .contains("without koi");
+    assertThat(ofUnit("master", quadlet.formatted("--cgroups=no-conmon")))
+        .singleElement()
+        .asString()
+        .contains("cannot kill", "class watchdog");
+  }
+
+  @Test
+  void aNamedContainerOfDockerLeavesOnlyTheLateStart() throws IOException {
+    String compose = "Type=oneshot\nExecStop={ argv[]=/usr/bin/docker compose down ; }";
+    assertThat(ofUnit("master", compose)).singleElement().asString().contains("docker/NAME");
+    assertThat(ofUnit("master leftover docker/shop", compose))
+        .singleElement()
+        .asString()
+        .contains("docker/shop", "hangs during a start", "class watchdog");
+  }
+
   private List<String> ofUnit(String role, String shown) throws IOException {
     String text = "node { name a runner true }\ncluster { password long-enough-secret }\n";
     Path file = Files.writeString(folder.resolve("koi.conf"), text);

@@ -18,7 +18,8 @@ public record Leftover(Kind kind, String name) {
     ADDRESS,
     ROUTE,
     UNIT,
-    MOUNT
+    MOUNT,
+    DOCKER
   }
 
   /** How long an unmount may take to write what is cached, beyond the time-out of a demotion. */
@@ -28,6 +29,9 @@ public record Leftover(Kind kind, String name) {
   private static final String VIP = "vip:";
 
   private static final String ROUTE = "route:";
+
+  /** Before the name of a container of Docker, or of a Compose project. */
+  public static final String DOCKER = "docker/";
 
   /** The address of a service of type vip. */
   public static Leftover vip(String address) {
@@ -44,6 +48,9 @@ public record Leftover(Kind kind, String name) {
     if (name.startsWith("/")) {
       return new Leftover(Kind.MOUNT, name);
     }
+    if (name.startsWith(DOCKER)) {
+      return new Leftover(Kind.DOCKER, name);
+    }
     if (name.startsWith(ROUTE) && name.contains("/")) { // the name of a unit has no slash
       return new Leftover(Kind.ROUTE, name);
     }
@@ -57,7 +64,7 @@ public record Leftover(Kind kind, String name) {
   public int rank() {
     return switch (kind) {
       case ADDRESS, ROUTE -> 0;
-      case UNIT -> 1;
+      case UNIT, DOCKER -> 1;
       case MOUNT -> name.startsWith("/dev/") ? 3 : 2;
     };
   }

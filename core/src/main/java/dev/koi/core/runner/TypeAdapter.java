@@ -1,5 +1,6 @@
 package dev.koi.core.runner;
 
+import dev.koi.core.guard.Leftover;
 import dev.koi.core.message.Action;
 import dev.koi.core.service.NetworkArguments;
 import dev.koi.core.service.ServiceOptions;
@@ -253,11 +254,21 @@ public record TypeAdapter(
     };
   }
 
-  /** The variables of the OCF resource agent API, and the probe time of a virtual IP. */
+  /**
+   * The variables of the OCF resource agent API, a virtual IP's probe time, a unit's containers.
+   */
   Map<String, String> environment(ServiceSpec spec, RunnerSettings group) {
     Map<String, String> variables = new TreeMap<>();
     if (spec.options().type() instanceof ServiceType.Vip vip && vip.probeTime() != null) {
       variables.put("KOI_VIP_PROBE_MS", Long.toString(vip.probeTime().toMillis()));
+    }
+    List<String> containers =
+        spec.options().leftovers().stream()
+            .filter(leftover -> leftover.kind() == Leftover.Kind.DOCKER)
+            .map(leftover -> leftover.name().substring(Leftover.DOCKER.length()))
+            .toList();
+    if (role == ServiceRole.MASTER && !containers.isEmpty()) {
+      variables.put("KOI_DOCKER", String.join(" ", containers));
     }
     if (spec.options().type() instanceof ServiceType.Ocf ocf) {
       variables.put(

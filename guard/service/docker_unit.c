@@ -1,0 +1,50 @@
+/*
+ * Adds to type systemd the containers that Docker runs for the unit. KOI_DOCKER has their names, with spaces.
+ */
+#define _GNU_SOURCE
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../common/docker.h"
+#include "types.h"
+
+/* Reports their problems, and returns whether one of them runs. */
+static bool check_containers(const char *name, bool expected) {
+  struct containers all = find_containers(name);
+  bool runs = false;
+  for (size_t i = 0; i < all.count; i++) {
+    const struct container *each = &all.items[i];
+    runs |= each->runs;
+    if (each->restart[0] == 0) continue;
+    printf("KOI_PROBLEM [DOCKER_RESTART_POLICY] Docker may start the container %s without koi, because its"
+        " restart policy is %s\n", each->name, each->restart);
+    printf("KOI_ADVICE Run `docker update --restart=no %s` on that node, and remove the policy from the unit"
+        " or the Compose file\n", each->name);
+  }
+  free(all.items);
+  if (expected && !runs) {
+    printf("KOI_PROBLEM [DOCKER_CONTAINER_MISSING] The unit is active, but no container or Compose project"
+        " named %s runs\n", name);
+    printf("KOI_ADVICE Compare the service's leftover with `docker ps --all` on that node\n");
+  }
+  return runs;
+}
+
+int control_unit_with_containers(const struct request *r) {
+  int code = control_unit(r);
+  const char *given = getenv("KOI_DOCKER");
+  if (given == NULL || strcmp(r->verb, "start") == 0) return code;
+  bool stops = strcmp(r->verb, "stop") == 0, monitors = strcmp(r->verb, "monitor") == 0;
+  char names[16384], *rest = NULL;
+  snprintf(names, sizeof names, "%s", given);
+  for (const char *name = strtok_r(names, " ", &rest); name != NULL; name = strtok_r(NULL, " ", &rest)) {
+    if (stops) {
+      /* Only now can the unit's client no longer ask for a start. */
+      if (code == 0) code = remove_containers(name);
+    } else if (check_containers(name, monitors && code == STATE_RUNNING) && !monitors) {
+      code = STATE_RUNNING;
+    }
+  }
+  return code;
+}
