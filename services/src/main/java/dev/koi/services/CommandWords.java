@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
  * Splits the {@code command} of service.conf into words. Quotes and backslashes group as in a
  * shell; nothing is expanded.
  */
-final class CommandWords {
+public final class CommandWords {
 
   private static final Pattern PLAIN = Pattern.compile("[A-Za-z0-9_./:@+=,%-]+");
   private static final Pattern SHELL_OPERATOR =
@@ -22,7 +22,7 @@ final class CommandWords {
    *
    * @throws IllegalArgumentException with the cause, if the text is no command
    */
-  static List<String> split(String text) {
+  public static List<String> split(String text) {
     List<String> words = new ArrayList<>();
     int at = 0;
     while (at < text.length()) {
@@ -43,7 +43,7 @@ final class CommandWords {
   }
 
   /** A text that {@link #split} turns into these words. */
-  static String join(List<String> words) {
+  public static String join(List<String> words) {
     return words.stream()
         .map(word -> PLAIN.matcher(word).matches() ? word : "'" + word.replace("'", "'\\''") + "'")
         .collect(Collectors.joining(" "));

@@ -45,7 +45,7 @@ public record ServiceConf(
   public static final List<String> REPEATABLE_KEYS =
       Stream.concat(
               keys().stream().filter(key -> ServiceKeys.has(key, ServiceKey.Trait.REPEATABLE)),
-              Stream.of("export"))
+              Stream.of("export", "publish", "volume"))
           .toList();
 
   /** Another program's file that earlier releases ignored may well have these words. */

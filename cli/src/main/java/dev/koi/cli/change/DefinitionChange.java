@@ -24,6 +24,9 @@ import dev.koi.services.definition.DefinitionCipher;
 import dev.koi.services.definition.DefinitionDiff;
 import dev.koi.services.definition.DefinitionEdits;
 import dev.koi.services.definition.DefinitionParser;
+import dev.koi.services.definition.PinnedValues;
+import dev.koi.services.template.TemplateCheck;
+import dev.koi.services.template.TemplateException;
 import dev.koi.wire.api.Bundle;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
@@ -95,6 +98,7 @@ public final class DefinitionChange {
       return report.refused(
           unknown.stream().map(e -> e.valueAt() + ": " + unknownSecret(e)).toList());
     }
+    wanted = withPins(wanted, log);
     Long exported = file.revision();
     if (exported != null
         && exported != log.current()
@@ -160,7 +164,30 @@ public final class DefinitionChange {
         return report.refused(mistakes.stream().map(Mistake::text).toList());
       }
     }
-    return propose(log, edited, -1, "");
+    // The stored values have their pins, so one without is new, and means what it does now.
+    return propose(log, withPins(edited, Definition.EMPTY), -1, "");
+  }
+
+  private Definition withPins(Definition wanted, DefinitionLog log) throws Refused {
+    if (!PinnedValues.lacksPin(wanted)) {
+      return wanted;
+    }
+    Definition current;
+    try {
+      current = client.hidden(log.currentRevision());
+    } catch (IOException e) {
+      report.warn(e.getMessage() + "; each tag gets the digest that it has now");
+      current = Definition.EMPTY;
+    }
+    return withPins(wanted, current);
+  }
+
+  private static Definition withPins(Definition wanted, Definition current) throws Refused {
+    try {
+      return PinnedValues.addTo(wanted, current, TemplateCheck::pin);
+    } catch (TemplateException | IOException e) {
+      throw Refused.because(String.valueOf(e.getMessage()));
+    }
   }
 
   /** {@code koi config rollback}; without a number, to the previous revision. */

@@ -105,6 +105,8 @@ public final class ServiceRenderer {
           found.put(parameter.name(), path);
         }
       }
+      String prefix = TemplateCatalog.environmentPrefix(template);
+      keys.replaceAll(key -> key.key().equals("environment") ? prefixed(key, prefix) : key);
       keys = DefinitionTree.override(written, keys);
     }
     SortedMap<String, ServiceFile> files = new TreeMap<>(service.files());
@@ -120,6 +122,19 @@ public final class ServiceRenderer {
     files.put(ServiceConf.FILE_NAME, ServiceFile.text(text, closed));
     templated = templated == null ? null : templated.with(text, conf.options().user(), List.of());
     return new RenderedService(service, folder, conf, files, templated, found);
+  }
+
+  /** A name has the prefix already if it was exported from a service.conf. */
+  private static Entry prefixed(Entry environment, String prefix) {
+    if (!environment.section()) {
+      return environment;
+    }
+    List<Entry> variables = new ArrayList<>();
+    for (Entry each : environment.children()) {
+      boolean stays = each.section() || each.value() == null || each.key().startsWith(prefix);
+      variables.add(stays ? each : Entries.value(prefix + each.key(), Entries.text(each)));
+    }
+    return Entries.with(environment, variables);
   }
 
   /** Takes the template's parameters out of the keys; what is left belongs into service.conf. */

@@ -41,6 +41,7 @@ public record Parameter(
   public enum Kind {
     TEXT,
     WORD,
+    COMMAND,
     PORT,
     NUMBER,
     FLAG,

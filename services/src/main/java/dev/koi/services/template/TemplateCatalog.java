@@ -43,6 +43,7 @@ public final class TemplateCatalog {
           "provides",
           "caution",
           "one_per_node",
+          "environment_prefix",
           "next");
 
   private static final Set<String> PARAMETER_KEYS =
@@ -55,6 +56,7 @@ public final class TemplateCatalog {
           "repeatable",
           "variable",
           "reload",
+          "pinned",
           "setting",
           "min",
           "max",
@@ -114,6 +116,22 @@ public final class TemplateCatalog {
             .filter(entry -> "true".equals(value(entry.children(), "reload")))
             .map(entry -> required(entry.children(), "variable"))
             .toList();
+  }
+
+  /** The variables of the parameters that the definition pins, by the parameters' names. */
+  public static Map<String, String> pinnedVariables(String name) {
+    Map<String, String> variables = new LinkedHashMap<>();
+    if (names().contains(name)) {
+      each(manifest(name), "parameter").stream()
+          .filter(entry -> "true".equals(value(entry.children(), "pinned")))
+          .forEach(entry -> variables.put(text(entry), required(entry.children(), "variable")));
+    }
+    return variables;
+  }
+
+  /** What the scripts of this template find before the names of the user's variables. */
+  public static String environmentPrefix(Template template) {
+    return Objects.requireNonNullElse(value(manifest(template.name()), "environment_prefix"), "");
   }
 
   private static Caution caution(Entry entry) {

@@ -55,6 +55,17 @@ public final class TemplateCheck {
     }
   }
 
+  /** Asks the template's check for this value with its pin. */
+  public static String pin(Template template, String variable, String value)
+      throws TemplateException, IOException {
+    List<String> lines = run(template, null, Map.of("KOI_ACTION", "pin", variable, value));
+    if (lines.isEmpty() || !lines.getLast().startsWith(value + "@")) {
+      throw new TemplateException(
+          "The check of %s names no pin for %s: %s".formatted(template.name(), value, lines));
+    }
+    return lines.getLast();
+  }
+
   /** The copy need not survive a power cut, and flushing it would delay each change. */
   private static void copy(Template.File file, Path folder) throws IOException {
     DurableFiles.setMode(

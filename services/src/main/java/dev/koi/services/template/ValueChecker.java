@@ -1,5 +1,6 @@
 package dev.koi.services.template;
 
+import dev.koi.services.CommandWords;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.file.FileSystems;
@@ -45,6 +46,7 @@ final class ValueChecker {
     return switch (parameter.kind()) {
       case TEXT -> value;
       case WORD -> word(value);
+      case COMMAND -> command(value);
       case PORT -> number(value, 1, 65535);
       case NUMBER -> number(value, parameter.min(), parameter.max());
       case FLAG -> choice(value, List.of("true", "false"));
@@ -69,6 +71,15 @@ final class ValueChecker {
       throw expected("letters, digits, '_', '.' and '-'", value);
     }
     return value;
+  }
+
+  /** In a spelling that xargs splits into the same words. */
+  private static String command(String value) throws TemplateException {
+    try {
+      return CommandWords.join(CommandWords.split(value));
+    } catch (IllegalArgumentException e) {
+      throw new TemplateException(String.valueOf(e.getMessage()));
+    }
   }
 
   private static String number(String value, long min, long max) throws TemplateException {
