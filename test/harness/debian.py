@@ -186,6 +186,22 @@ def install_stopped(root, packages):
     no_starts.unlink()
 
 
+def engine_root() -> Path:
+    """Debian 13 with PostgreSQL, Podman, Docker, a registry and BusyBox. No engine's unit is enabled."""
+    name = f"{SUITES[13]}-engines"
+    with building(name) as root:
+        if root:
+            run("cp", "-a", database_root(13), root)
+            chroot(root, "apt-get update")
+            install_stopped(
+                root,
+                "podman crun netavark aardvark-dns catatonit nftables docker.io docker-cli docker-compose"
+                " docker-registry busybox-static curl",
+            )
+            chroot(root, "systemctl disable docker.service docker.socket containerd docker-registry")
+    return CACHE / name
+
+
 def network_manager_root() -> Path:
     """The minimal root of Debian 13 with NetworkManager, which is not enabled, and a DHCP server."""
     name = f"{SUITES[13]}-network-manager"
