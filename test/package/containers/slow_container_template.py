@@ -80,7 +80,7 @@ class TemplateTest(EngineCase):
 
     def test_text_stays_text_and_a_user_reads_the_secret(self):
         text = "$(touch /run/hurt) `id` 'a' *  b "
-        script = r'printf [%s] \"$@\" >/dev/shm/words; exec application'
+        script = r"printf [%s] \"$@\" >/dev/shm/words; exec application"
         said = self.site.apply(
             definition(
                 f"""environment {{ TEXT "{text}"  LINES "1\\n2"  PATH /bin:/opt  API_TOKEN very-private }}

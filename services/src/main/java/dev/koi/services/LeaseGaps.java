@@ -198,7 +198,7 @@ public final class LeaseGaps {
       case DOCKER ->
           withoutReset(
               ("koi kills the containers of %s, but a Docker that hangs during a start can finish"
- + " it after a failover")
+                      + " it after a failover")
                   .formatted(leftover));
     };
   }
@@ -273,7 +273,7 @@ public final class LeaseGaps {
       return PODMAN_RESTARTS.matcher(start).find()
           ? Stream.of(
               ("Podman may start the container of %s without koi; remove its --restart or"
- + " HealthOnFailure=restart")
+                      + " HealthOnFailure=restart")
                   .formatted(unit))
           : Stream.empty();
     }
