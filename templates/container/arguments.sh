@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Turns the parameters into arguments of Podman. No value passes through a shell.
 
+# shellcheck disable=SC2034 # the callers read it
 NAME=koi-${KOI_GROUP:-}.${KOI_SERVICE:-}
 
 # setting_values NAME: prints the values of a repeatable parameter, in the order of the definition.
@@ -27,6 +28,7 @@ set_arguments() {
   local name value options
   split_words options "${CONTAINER_OPTIONS:-}"
   # shellcheck disable=SC2034 # the callers read it
+  command=()
   split_words command "${CONTAINER_COMMAND:-}"
   # Without cgroups of its own, the container and conmon stay in the cgroup that the guards kill.
   arguments=("${options[@]}" --runtime=crun --cgroups=disabled --systemd=false --sdnotify=ignore --pull=never)

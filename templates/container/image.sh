@@ -64,6 +64,7 @@ download() {
   local result end=$((SECONDS + DOWNLOAD_WAIT_SECONDS)) folder=/run/koi-images
   mkdir -p "$folder" && chmod 700 "$folder" || exit 1
   result=$(mktemp "$folder/result.XXXXXX") || exit 1
+  # shellcheck disable=SC2094 # the download writes it, and this shell reads it
   exec 6>"$result" 7<"$result"
   rm "$result"
   # shellcheck disable=SC2016 # the inner shell expands them
