@@ -187,7 +187,7 @@ final class SimCopy {
     GroupLayout layout = hasSettings(wanted) ? null : wanted.layout();
     NodePlan.Reload reload = layout == null ? NodePlan.Reload.NONE : NodePlan.Reload.GROUPS;
     return new DefinitionCopy.Planned(
-        new NodePlan(revision, reload, List.of(), groups, List.of(), List.of(), taken),
+        new NodePlan(revision, reload, List.of(), groups, List.of(), List.of(), taken, null),
         writtenBy.entrySet().stream()
             .filter(group -> target.token() != 0 && group.getValue() == target.token())
             .map(Map.Entry::getKey)

@@ -195,6 +195,7 @@ class DefinitionChangeTest {
             null,
             new Operation.Restore("latest", Epoch.NONE, Operation.Stage.PREPARE, null, null),
             null,
+            null,
             null);
     this.<ChangeAnswer>answer(then -> send(ChangeRequest.Intent.COMMIT, restore, then));
     cluster.await("the group stops", () -> !master.scripts().isPromoted(GroupName.DEFAULT));

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prints a change of the definition as it goes on, or with {@code -o json} all of it at the end.
@@ -34,6 +35,7 @@ public final class ChangeReport {
   private List<String> interruptions = List.of();
   private long revision;
   private boolean toldChecking;
+  private ChangeView.@Nullable Upgrade upgrade;
 
   public ChangeReport(String command, Options options, World world) {
     this.command = command;
@@ -51,6 +53,10 @@ public final class ChangeReport {
   void difference(List<String> lines) {
     difference = lines;
     print(DefinitionText.difference(lines, look));
+  }
+
+  void upgrade(ChangeView.Upgrade view) {
+    upgrade = view;
   }
 
   public void checking(List<String> nodes) {
@@ -125,7 +131,8 @@ public final class ChangeReport {
               steps,
               interruptions,
               errors,
-              warnings);
+              warnings,
+              upgrade);
       world.out().println(DefinitionJson.write(ChangeView.class, view));
     } else if (code == ExitCode.DONE) {
       say(message);

@@ -9,6 +9,7 @@ import dev.koi.config.info.Entry;
 import dev.koi.config.info.Mistake;
 import dev.koi.config.info.Position;
 import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.DrillAdmission;
@@ -17,6 +18,8 @@ import dev.koi.core.rollout.ReplicaOperations;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
+import dev.koi.core.rollout.Upgrade;
+import dev.koi.core.rollout.UpgradeAdmission;
 import dev.koi.services.ServiceKey;
 import dev.koi.services.definition.ClientPasswords;
 import dev.koi.services.definition.Definition;
@@ -53,7 +56,7 @@ public final class DefinitionChange {
   private final World world;
   private final DefinitionClient client;
   private final ChangeReport report;
-  private final long id = ThreadLocalRandom.current().nextLong(1, 1L << 53); // exact in JavaScript
+  private final long id = newId();
 
   /**
    * What a user on a terminal is asked although the change stops and weakens nothing; null if
@@ -306,6 +309,51 @@ public final class DefinitionChange {
     return send(request, Bundle.EMPTY, Definition.EMPTY);
   }
 
+  /** {@code koi replica upgrade}. The nodes first say which way their service takes. */
+  public int upgrade(@Nullable GroupName group, Upgrade asked) throws Refused {
+    if (client.featureLevel() < FeatureLevel.REPLICA_UPGRADE) {
+      throw Refused.because(UpgradeAdmission.NEEDS_LEVEL);
+    }
+    ChangeRequest describing =
+        new ChangeRequest(
+            ChangeRequest.Intent.PREVIEW,
+            newId(),
+            0,
+            -1,
+            "",
+            0,
+            0,
+            null,
+            "",
+            Operation.ofUpgrade(group, null, asked),
+            rolloutOptions(),
+            "");
+    ChangeAnswer answer = check(describing, Bundle.EMPTY, Definition.EMPTY);
+    if (answer.state() == ChangeAnswer.State.REFUSED || answer.upgrade() == null) {
+      return report.refused(
+          answer.errors().stream().map(note -> text(note, Definition.EMPTY)).toList());
+    }
+    UpgradeOffers offers = new UpgradeOffers(answer.upgrade(), asked.to());
+    report.revision(answer.revision());
+    if (offers.areDone()) {
+      String text = "Nothing to do: the nodes have version " + asked.to() + ".";
+      return report.end(ExitCode.DONE, "unchanged", false, text, List.of());
+    }
+    Upgrade upgrade = asked.by(offers.way());
+    report.say(offers.words());
+    question = "upgrade to version " + asked.to();
+    asksScripts = intent() == ChangeRequest.Intent.COMMIT;
+    Operation operation = Operation.ofUpgrade(offers.offers().getFirst().group(), null, upgrade);
+    if (upgrade.converts()) {
+      throw Refused.because("this koi cannot convert the data of a service");
+    }
+    return operate(operation);
+  }
+
+  private static long newId() {
+    return ThreadLocalRandom.current().nextLong(1, 1L << 53); // exact in JavaScript
+  }
+
   /** Takes a service out of the definition, and leaves it running as a local one. */
   public int release(String group, String service) throws Refused {
     keepsLocal = group + "/" + service;
@@ -468,7 +516,10 @@ public final class DefinitionChange {
       return report.end(ExitCode.DONE, "planned", true, what + "Nothing is changed.", List.of());
     }
     Operation operation = request.operation();
-    if (operation != null && (operation.restore() != null || operation.drill() != null)) {
+    if (operation != null
+        && (operation.restore() != null
+            || operation.drill() != null
+            || operation.upgrade() != null)) {
       report.say("Ctrl-C does not stop the " + operation.verb().word() + "; `koi cancel` does.");
     }
     return new RolloutFollower(client, report, options).follow(id, false);
@@ -503,6 +554,10 @@ public final class DefinitionChange {
                           + "the cluster has no node "
                           + node.getKey()
                           + ", so its values are not used"));
+    }
+    Upgrade upgrade = request.operation() == null ? null : request.operation().upgrade();
+    if (upgrade != null && answer.upgrade() != null) {
+      report.upgrade(new UpgradeOffers(answer.upgrade(), upgrade.to()).view());
     }
     if (answer.state() != ChangeAnswer.State.REFUSED) {
       report.plan(answer);

@@ -20,6 +20,7 @@ import dev.koi.cli.request.RequestSender;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.Upgrade;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.BackupsView;
 import dev.koi.wire.api.Command;
@@ -27,6 +28,7 @@ import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.Response;
 import java.time.ZoneId;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The commands about the data of a group's replicated service. */
@@ -36,6 +38,18 @@ final class ReplicaCommands {
   private static final OptionDefinition FULL =
       OptionDefinition.of(
           "--full", List.of(), "Build on no earlier backup, as after a damaged one.");
+
+  private static final OptionDefinition TO =
+      OptionDefinition.of(
+          "--to",
+          List.of("VERSION"),
+          "The major version, such as 18. Its packages must be installed on every node.");
+
+  private static final OptionDefinition PROGRAM =
+      OptionDefinition.of(
+          "--program",
+          List.of("FILE"),
+          "The new server program, if it is not where packages put it.");
 
   private ReplicaCommands() {}
 
@@ -115,6 +129,18 @@ final class ReplicaCommands {
                 "koi replica restore --to '2026-03-14 09:26:00' --dry-run",
                 "koi replica restore --to '2026-03-14 09:26:00'",
                 "koi replica restore --to-point before_migration"),
+        operation("upgrade")
+            .options(TO, PROGRAM)
+            .options(RolloutFlags.ofOperation(true))
+            .validator(ReplicaCommands::upgradeProblem)
+            .action(ReplicaCommands::upgrade)
+            .help(
+                Purpose.MASTER,
+                "Upgrades a group's database to another major version. Every node checks it first,"
+                    + " and the command says what it interrupts and asks. 'koi upgrade' is about"
+                    + " koi itself instead.",
+                "koi replica upgrade --to 18 --dry-run",
+                "koi replica upgrade --to 18"),
         new CommandCatalog.Annotated("replica copy", ReplicaCopy::new),
         CommandDefinition.order(Command.REPLICA_FORGET)
             .arguments(Argument.GROUP, Argument.NODE)
@@ -148,7 +174,36 @@ final class ReplicaCommands {
                     node == null ? null : new NodeName(node),
                     verb == Operation.Verb.RESTORE ? RestoreFlags.read(line.options()) : null,
                     null,
-                    line.options().has(FULL) ? Boolean.TRUE : null)));
+                    line.options().has(FULL) ? Boolean.TRUE : null,
+                    null)));
+  }
+
+  private static @Nullable String upgradeProblem(Invocation line) {
+    String to = value(line, TO);
+    String program = value(line, PROGRAM);
+    if (to == null) {
+      return "needs --to VERSION, such as --to 18";
+    }
+    if (!Upgrade.isVersion(to)) {
+      return "--to: expected a major version such as 18 or 11.8, found '" + to + "'";
+    }
+    return program == null || program.matches("/\\P{Cntrl}{1,300}")
+        ? null
+        : "--program: expected an absolute path, found '" + program + "'";
+  }
+
+  private static int upgrade(Invocation line, World world) {
+    String group = line.group();
+    Upgrade upgrade = Upgrade.asked(Objects.requireNonNull(value(line, TO)), value(line, PROGRAM));
+    return DefinitionChange.run(
+        line.definition().name(),
+        line.options(),
+        world,
+        change -> change.upgrade(group == null ? null : new GroupName(group), upgrade));
+  }
+
+  private static @Nullable String value(Invocation line, OptionDefinition option) {
+    return line.options().has(option) ? line.options().values(option).getLast() : null;
   }
 
   private static int backups(Invocation line, World world) {

@@ -75,6 +75,9 @@ public final class FeatureLevel {
   /** A distant node may become master by order: an older leader would take it for any other. */
   public static final int DISTANT_NODES = 5;
 
+  /** The operation that upgrades a replicated service to another major version. */
+  public static final int REPLICA_UPGRADE = 5;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 5;
 

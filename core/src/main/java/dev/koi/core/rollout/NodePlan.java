@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param keys the settings that change, for people
  * @param errors why the node cannot do it
  * @param taken only the leader can tell whether these are errors; each is also among the warnings
+ * @param upgrade null unless the node has checked an upgrade
  */
 public record NodePlan(
     long revision,
@@ -19,7 +20,8 @@ public record NodePlan(
     List<GroupChange> groups,
     List<Finding> errors,
     List<String> warnings,
-    List<TakenAddress> taken) {
+    List<TakenAddress> taken,
+    @Nullable UpgradeOffer upgrade) {
 
   /**
    * Begins a warning about which a user on a terminal is asked. It is part of the text, so that an
@@ -59,13 +61,15 @@ public record NodePlan(
 
   /** A plan that only changes services. */
   public static NodePlan of(long revision, List<GroupChange> groups) {
-    return new NodePlan(revision, Reload.NONE, List.of(), groups, List.of(), List.of(), List.of());
+    return new NodePlan(
+        revision, Reload.NONE, List.of(), groups, List.of(), List.of(), List.of(), null);
   }
 
   /** The plan of a node that cannot make one. */
   public static NodePlan refused(long revision, String why) {
     List<Finding> errors = List.of(new Finding("", why));
-    return new NodePlan(revision, Reload.NONE, List.of(), List.of(), errors, List.of(), List.of());
+    return new NodePlan(
+        revision, Reload.NONE, List.of(), List.of(), errors, List.of(), List.of(), null);
   }
 
   public boolean isEmpty() {
@@ -89,11 +93,11 @@ public record NodePlan(
   /** What is left when this group is done. */
   public NodePlan without(GroupName group) {
     List<GroupChange> left = groups.stream().filter(c -> !c.group().equals(group)).toList();
-    return new NodePlan(revision, settings, keys, left, errors, warnings, taken);
+    return new NodePlan(revision, settings, keys, left, errors, warnings, taken, upgrade);
   }
 
   /** What is left when the settings are done. */
   public NodePlan withoutSettings() {
-    return new NodePlan(revision, Reload.NONE, List.of(), groups, errors, warnings, taken);
+    return new NodePlan(revision, Reload.NONE, List.of(), groups, errors, warnings, taken, upgrade);
   }
 }

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param restore null unless the verb is {@link Verb#RESTORE}
  * @param drill null unless the verb is {@link Verb#DRILL}
  * @param full true if a backup must not build on an earlier one; else null, which is not stored
+ * @param upgrade null unless the verb is {@link Verb#UPGRADE}. The node is then the master at its
+ *     beginning, and all nodes take part
  */
 public record Operation(
     Verb verb,
@@ -28,11 +30,16 @@ public record Operation(
     @Nullable NodeName node,
     @Nullable Restore restore,
     @Nullable Drill drill,
-    @Nullable Boolean full) {
+    @Nullable Boolean full,
+    @Nullable Upgrade upgrade) {
 
   public Operation {
     if ((verb == Verb.DRILL) != (drill != null) || (drill != null && restore != null)) {
       throw new IllegalArgumentException("only the verb DRILL has a drill, and it must have one");
+    }
+    if ((verb == Verb.UPGRADE) != (upgrade != null) || (upgrade != null && restore != null)) {
+      throw new IllegalArgumentException(
+          "only the verb UPGRADE has an upgrade, and it must have one");
     }
   }
 
@@ -50,7 +57,9 @@ public record Operation(
     /** The service leaves koi on all nodes. The operation's node is the master, which keeps it. */
     HAND_BACK,
     /** Failovers and the restore of a backup are rehearsed. */
-    DRILL;
+    DRILL,
+    /** The replicated service gets another major version. */
+    UPGRADE;
 
     public String word() {
       return name().toLowerCase(Locale.ROOT).replace('_', '-');
@@ -112,12 +121,18 @@ public record Operation(
   /** A rolling restart or reload. */
   public static Operation of(
       Verb verb, ServiceName service, @Nullable GroupName group, @Nullable NodeName node) {
-    return new Operation(verb, service, group, node, null, null, null);
+    return new Operation(verb, service, group, node, null, null, null, null);
   }
 
   /** A drill of all standbys, or only of this node. */
   public static Operation ofDrill(@Nullable GroupName group, @Nullable NodeName node, Drill drill) {
-    return new Operation(Verb.DRILL, null, group, node, null, drill, null);
+    return new Operation(Verb.DRILL, null, group, node, null, drill, null, null);
+  }
+
+  /** An upgrade of the group's replicated service. */
+  public static Operation ofUpgrade(
+      @Nullable GroupName group, @Nullable NodeName master, Upgrade upgrade) {
+    return new Operation(Verb.UPGRADE, null, group, master, null, null, null, upgrade);
   }
 
   /** The same drill in another state. */
@@ -135,6 +150,7 @@ public record Operation(
       case BACKUP -> ServiceChange.Kind.BACKUP;
       case HAND_BACK -> ServiceChange.Kind.HAND_BACK;
       case DRILL -> null;
+      case UPGRADE -> Objects.requireNonNull(upgrade).step();
       case RESTORE ->
           switch (Objects.requireNonNull(restore).stage()) {
             case PREPARE -> ServiceChange.Kind.PREPARE;
@@ -155,16 +171,27 @@ public record Operation(
       variables.put("KOI_RESTORE", restore.stage().name().toLowerCase(Locale.ROOT));
       variables.putAll(restore.variables(id));
     }
+    if (upgrade != null) {
+      variables.putAll(upgrade.variables());
+      variables.put("KOI_UPGRADE_MASTER", String.valueOf(node));
+    }
     return variables;
+  }
+
+  /** Whether this node may have a step in it. */
+  public boolean concerns(NodeName name) {
+    return node == null || node.equals(name) || upgrade != null;
   }
 
   public boolean asksForFullBackup() {
     return Boolean.TRUE.equals(full);
   }
 
-  /** Whether it is a restart or a reload. */
+  /** Whether it is a restart, a reload, or an upgrade that goes node by node. */
   public boolean isRolling() {
-    return verb == Verb.RESTART || verb == Verb.RELOAD;
+    return verb == Verb.RESTART
+        || verb == Verb.RELOAD
+        || (upgrade != null && upgrade.stage() == Upgrade.Stage.NODES);
   }
 
   /** The service's name, or else the group's. */
@@ -174,6 +201,6 @@ public record Operation(
 
   Operation in(Stage next) {
     Restore was = Objects.requireNonNull(restore);
-    return new Operation(verb, service, group, node, was.in(was.epoch(), next), null, null);
+    return new Operation(verb, service, group, node, was.in(was.epoch(), next), null, null, null);
   }
 }

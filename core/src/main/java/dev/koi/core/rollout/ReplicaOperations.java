@@ -139,6 +139,7 @@ public final class ReplicaOperations {
                   : on(node);
       case BACKUP -> master == null ? new Refused(noMaster) : on(master);
       case RESTORE -> restore(master);
+      case UPGRADE -> UpgradeAdmission.resolve(asked, at, group, master, heard);
       case PRUNE, RESTART, RELOAD, HAND_BACK, DRILL -> on(node);
     };
   }
@@ -175,6 +176,7 @@ public final class ReplicaOperations {
                   replica.name(),
                   restore.in(state.epoch(), Operation.Stage.PREPARE),
                   null,
+                  null,
                   null));
         }
       }
@@ -201,7 +203,8 @@ public final class ReplicaOperations {
   }
 
   private Outcome on(@Nullable NodeName node) {
-    return new Accepted(new Operation(asked.verb(), null, group, node, null, null, asked.full()));
+    return new Accepted(
+        new Operation(asked.verb(), null, group, node, null, null, asked.full(), null));
   }
 
   /** Continues "it was stopped" by what that means for the data; empty unless it is a restore. */
@@ -260,7 +263,7 @@ public final class ReplicaOperations {
                   "service %s is stopped, leaves koi, and no longer fails over from %s"
                       .formatted(operation.service(), node))
               : List.of();
-      case RESTART, RELOAD, BACKUP, DRILL -> List.of();
+      case RESTART, RELOAD, BACKUP, DRILL, UPGRADE -> List.of();
     };
   }
 }

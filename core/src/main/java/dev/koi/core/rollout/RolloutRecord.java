@@ -115,7 +115,7 @@ final class RolloutRecord {
       Message.Report report = peer.report();
       if (report == null
           || turn.nodes.stream().anyMatch(node -> node.name().equals(name))
-          || (operation.node() != null && !operation.node().equals(name))) {
+          || !operation.concerns(name)) {
         continue;
       }
       String why =

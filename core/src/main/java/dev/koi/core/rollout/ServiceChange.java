@@ -30,20 +30,27 @@ public record ServiceChange(ServiceName service, Kind kind, Scope scope) {
     /** That script puts the copy in place while it is stopped. */
     RESTORE,
     /** It is stopped, set up to run without koi, and taken out of the folder. */
-    HAND_BACK;
+    HAND_BACK,
+    /** Its script {@code upgrade} prepares a conversion while it runs. */
+    PREPARE_UPGRADE,
+    /** That script upgrades the data while it is stopped. */
+    UPGRADE,
+    /** That script completes a conversion while the new version runs. */
+    FINISH_UPGRADE;
 
     /** The script that runs before the service goes on; null if none does. */
     public @Nullable String script() {
       return switch (this) {
         case REINIT, PRUNE, BACKUP -> name().toLowerCase(Locale.ROOT);
         case PREPARE, RESTORE -> "restore";
+        case PREPARE_UPGRADE, UPGRADE, FINISH_UPGRADE -> "upgrade";
         case ADD, ADOPT, RELEASE, KEEP, UPDATE, RELOAD, RESTART, REMOVE, HAND_BACK -> null;
       };
     }
 
     /** Whether the service is stopped first. */
     public boolean stops() {
-      return this == RESTART || removes() || this == REINIT || this == RESTORE;
+      return this == RESTART || removes() || this == REINIT || this == RESTORE || this == UPGRADE;
     }
 
     /** Whether the group no longer has the service afterwards. */

@@ -242,6 +242,7 @@ final class ReplicatedCluster {
             w.length > 2 ? new NodeName(w[2]) : null,
             restore,
             null,
+            null,
             null);
     switch (ReplicaOperations.resolve(asked, situation())) {
       case ReplicaOperations.Accepted(Operation operation) ->

@@ -22,6 +22,7 @@ class ReplicaOperationsTest {
             new NodeName("a"),
             restore,
             null,
+            null,
             null),
         Agreed.EMPTY);
   }
@@ -64,7 +65,8 @@ class ReplicaOperationsTest {
   @Test
   void theChosenTimelineAndBackupReachEveryStage() {
     var restore = new Operation.Restore("latest", Epoch.NONE, Operation.Stage.PREPARE, 17L, "F");
-    var operation = new Operation(Operation.Verb.RESTORE, null, null, null, restore, null, null);
+    var operation =
+        new Operation(Operation.Verb.RESTORE, null, null, null, restore, null, null, null);
     assertThat(operation.in(Operation.Stage.INSTALL).variables(1))
         .containsEntry("KOI_RESTORE_TIMELINE", "17")
         .containsEntry("KOI_RESTORE_BACKUP", "F");

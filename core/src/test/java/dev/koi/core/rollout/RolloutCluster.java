@@ -181,13 +181,14 @@ final class RolloutCluster {
     NodePlan was = node.plan;
     List<GroupChange> groups = Stream.concat(was.groups().stream(), Stream.of(change)).toList();
     node.plan =
-        new NodePlan(0, was.settings(), was.keys(), groups, List.of(), List.of(), List.of());
+        new NodePlan(0, was.settings(), was.keys(), groups, List.of(), List.of(), List.of(), null);
   }
 
   private static void settings(PlayedNode node, String word) {
     NodePlan.Reload reload = value(NodePlan.Reload.class, word);
     List<String> keys = reload == NodePlan.Reload.GROUPS ? List.of() : List.of("k1", "k2");
-    node.plan = new NodePlan(0, reload, keys, node.plan.groups(), List.of(), List.of(), List.of());
+    node.plan =
+        new NodePlan(0, reload, keys, node.plan.groups(), List.of(), List.of(), List.of(), null);
   }
 
   private static Change maintenance(String what, boolean on) {

@@ -173,7 +173,8 @@ final class CopyPlan {
                 .map(error -> new NodePlan.Finding(error.place(), shown.apply(error.text())))
                 .toList(),
             warnings.stream().distinct().limit(MAX_NOTES).map(shown).toList(),
-            taken.stream().limit(MAX_NOTES).toList());
+            taken.stream().limit(MAX_NOTES).toList(),
+            null);
     boolean reloads = settings.reload() != NodePlan.Reload.NONE;
     return new DefinitionCopy.Planned(
         plan, List.copyOf(changed), reloads ? settings.configuration().groups() : null);

@@ -41,7 +41,7 @@ final class DrillPlan {
       plan.check();
     }
     return new NodePlan(
-        0, NodePlan.Reload.NONE, List.of(), List.of(), plan.errors, plan.warnings, List.of());
+        0, NodePlan.Reload.NONE, List.of(), List.of(), plan.errors, plan.warnings, List.of(), null);
   }
 
   private void check() throws IOException {

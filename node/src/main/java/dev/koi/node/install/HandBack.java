@@ -121,7 +121,8 @@ final class HandBack {
         errors.add(new NodePlan.Finding(group + "/" + name, String.valueOf(e.getMessage())));
       }
     }
-    return new NodePlan(0, NodePlan.Reload.NONE, List.of(), changes, errors, reports, List.of());
+    return new NodePlan(
+        0, NodePlan.Reload.NONE, List.of(), changes, errors, reports, List.of(), null);
   }
 
   static void carryOut(LocalNode node, Target target) throws IOException {

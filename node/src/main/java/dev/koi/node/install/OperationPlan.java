@@ -7,6 +7,8 @@ import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.Target;
+import dev.koi.core.rollout.Upgrade;
+import dev.koi.core.rollout.UpgradeOffer;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.services.ServiceMarker;
 import dev.koi.services.definition.ServiceScript;
@@ -30,6 +32,7 @@ final class OperationPlan {
   private final List<GroupChange> groups = new ArrayList<>();
   private final List<NodePlan.Finding> errors = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
+  private @Nullable UpgradeOffer offer;
 
   private OperationPlan(LocalNode node, Target target, Operation operation) {
     this.node = node;
@@ -42,7 +45,7 @@ final class OperationPlan {
     Operation operation = Objects.requireNonNull(target.operation());
     OperationPlan plan = new OperationPlan(node, target, operation);
     ServiceChange.Kind kind = operation.step();
-    if (kind != null && (operation.node() == null || operation.node().equals(node.name()))) {
+    if (kind != null && operation.concerns(node.name())) {
       for (Map.Entry<GroupName, Path> folder :
           node.folders(node.running().configuration()).entrySet()) {
         GroupName group = folder.getKey();
@@ -56,7 +59,14 @@ final class OperationPlan {
       }
     }
     return new NodePlan(
-        0, NodePlan.Reload.NONE, List.of(), plan.groups, plan.errors, plan.notes, List.of());
+        0,
+        NodePlan.Reload.NONE,
+        List.of(),
+        plan.groups,
+        plan.errors,
+        plan.notes,
+        List.of(),
+        plan.offer);
   }
 
   private @Nullable InstalledService find(GroupName group, Path folder) throws IOException {
@@ -75,6 +85,7 @@ final class OperationPlan {
       throws IOException {
     String place = group + "/" + service.name();
     String script = kind.script();
+    Upgrade upgrade = operation.upgrade();
     String noReload = kind == ServiceChange.Kind.RELOAD ? service.whyNoReload(node) : null;
     if (noReload != null) {
       errors.add(
@@ -83,6 +94,16 @@ final class OperationPlan {
       errors.add(
           new NodePlan.Finding(
               place, "it has no script `" + script + "` (docs/reference/replication.md)"));
+    } else if (check
+        && upgrade != null
+        && (upgrade.isInFirstStage() || upgrade.stage() == Upgrade.Stage.DESCRIBE)) {
+      try {
+        UpgradeCheck checked = UpgradeCheck.run(node, target, group, service);
+        offer = checked.offer();
+        notes.addAll(checked.notes());
+      } catch (TemplateException e) {
+        errors.add(new NodePlan.Finding(place, String.valueOf(e.getMessage())));
+      }
     } else if (check && kind == ServiceChange.Kind.PREPARE) {
       try {
         notes.addAll(checkRestore(group, service));

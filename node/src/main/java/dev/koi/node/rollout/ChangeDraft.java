@@ -306,7 +306,8 @@ final class ChangeDraft {
                 + operation.verb().word()
                 + " "
                 + operation.subject()
-                + (operation.restore() == null ? "" : " --to " + operation.restore().to());
+                + (operation.restore() == null ? "" : " --to " + operation.restore().to())
+                + (operation.upgrade() == null ? "" : " --to " + operation.upgrade().to());
     store.replace(
         next,
         () -> leader.diary().note(new NodeReason.Ordered(order, by, caller.envelope().reason())),

@@ -16,6 +16,8 @@ import dev.koi.core.rollout.RolloutPreview;
 import dev.koi.core.rollout.RolloutStep;
 import dev.koi.core.rollout.TakenAddress;
 import dev.koi.core.rollout.Target;
+import dev.koi.core.rollout.Upgrade;
+import dev.koi.core.rollout.UpgradeOffer;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
 import java.util.ArrayList;
@@ -108,6 +110,11 @@ final class ChangeReview {
     if (!errors.isEmpty()) {
       return answer(ChangeAnswer.State.REFUSED, List.of(), List.of());
     }
+    Upgrade upgrade = target.operation() == null ? null : target.operation().upgrade();
+    if (upgrade != null && upgrade.stage() == Upgrade.Stage.DESCRIBE) {
+      // It is never committed, so that no request can begin this stage.
+      return answer(ChangeAnswer.State.UNCHANGED, List.of(), List.of());
+    }
     if (empty && revision() == log.current()) {
       return answer(ChangeAnswer.State.UNCHANGED, List.of(), List.of());
     }
@@ -145,6 +152,13 @@ final class ChangeReview {
         plans.values().stream().anyMatch(plan -> plan.settings() == NodePlan.Reload.RESTART);
     Set<GroupName> changed = groups();
     return PriorFault.toStore(at, group -> all || changed.contains(group));
+  }
+
+  private List<UpgradeOffer> offers() {
+    return plans.values().stream()
+        .flatMap(plan -> Stream.ofNullable(plan.upgrade()))
+        .sorted(Comparator.comparing(UpgradeOffer::node))
+        .toList();
   }
 
   private SortedSet<GroupName> groups() {
@@ -265,7 +279,8 @@ final class ChangeReview {
         notes(errors),
         notes(warnings),
         DefinitionViews.steps(steps.subList(0, Math.min(steps.size(), MAX_STEPS))),
-        interruptions);
+        interruptions,
+        offers().isEmpty() ? null : offers());
   }
 
   private static List<ChangeAnswer.Note> notes(Map<List<String>, List<String>> notes) {

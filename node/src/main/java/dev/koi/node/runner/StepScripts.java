@@ -65,7 +65,7 @@ final class StepScripts {
     environment.put("KOI_SERVICE", service.name().text());
     environment.put("KOI_ACTION", script);
     Duration limit =
-        List.of("backup", "restore", "prune").contains(script)
+        List.of("backup", "restore", "prune", "upgrade").contains(script)
             ? service.options().timeout(script, COPY_TIMEOUT)
             : service.options().timeout(Action.START.word(), at.settings().timeout(Action.START));
     launched = true;

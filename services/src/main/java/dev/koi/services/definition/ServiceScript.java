@@ -8,6 +8,7 @@ import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,7 +22,7 @@ public record ServiceScript(@Nullable Path guard, ServiceOptions options) {
   /**
    * koi carries these lines out, so a password that equals a part of a path must not alter them.
    */
-  private static final String INSTRUCTION = "KOI_(RUN|START|ENABLE) .*";
+  private static final String INSTRUCTION = "KOI_(RUN|START|ENABLE|PARAMETER|UPGRADE) .*";
 
   /**
    * Returns its output, without the service's secrets.
@@ -32,10 +33,21 @@ public record ServiceScript(@Nullable Path guard, ServiceOptions options) {
   public List<String> run(
       Path folder, String script, Map<String, String> variables, UnaryOperator<String> paths)
       throws TemplateException, IOException {
+    return run(folder, script, variables, paths, TemplateCheck.TIMEOUT);
+  }
+
+  /** The same with another time limit than that of a check. */
+  public List<String> run(
+      Path folder,
+      String script,
+      Map<String, String> variables,
+      UnaryOperator<String> paths,
+      Duration limit)
+      throws TemplateException, IOException {
     Redaction secrets = secrets(folder);
     ProcessBuilder process = process(folder, script, variables, paths);
     try {
-      return TemplateCheck.run(process, folder, "Its script " + script).stream()
+      return TemplateCheck.run(process, folder, "Its script " + script, limit).stream()
           .map(line -> line.matches(INSTRUCTION) ? line : secrets.apply(line))
           .toList();
     } catch (TemplateException e) {

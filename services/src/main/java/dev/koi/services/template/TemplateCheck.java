@@ -7,10 +7,10 @@ import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TemplateCheck {
 
-  private static final int TIMEOUT_SECONDS = 60;
+  public static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private TemplateCheck() {}
 
@@ -81,22 +81,29 @@ public final class TemplateCheck {
    */
   public static List<String> run(ProcessBuilder command, Path folder, String what)
       throws TemplateException, IOException {
+    return run(command, folder, what, TIMEOUT);
+  }
+
+  /** The same with another time limit. */
+  public static List<String> run(ProcessBuilder command, Path folder, String what, Duration limit)
+      throws TemplateException, IOException {
     Path output = Files.createTempFile("koi-check-", ".out");
     try {
-      return run(command, folder, what, output);
+      return run(command, folder, what, limit, output);
     } finally {
       Files.delete(output);
     }
   }
 
-  private static List<String> run(ProcessBuilder command, Path folder, String what, Path output)
+  private static List<String> run(
+      ProcessBuilder command, Path folder, String what, Duration limit, Path output)
       throws TemplateException, IOException {
     ProcessBuilder builder =
         command
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(output.toFile());
-    int code = exitCode(builder.start(), what);
+    int code = exitCode(builder.start(), what, limit);
     String text = new String(Files.readAllBytes(output), StandardCharsets.UTF_8).strip();
     if (code != 0) {
       throw new TemplateException(text.isEmpty() ? what + " failed (exit " + code + ")." : text);
@@ -104,12 +111,13 @@ public final class TemplateCheck {
     return text.lines().toList();
   }
 
-  private static int exitCode(Process process, String what) throws TemplateException, IOException {
+  private static int exitCode(Process process, String what, Duration limit)
+      throws TemplateException, IOException {
     try {
       process.getOutputStream().close();
-      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+      if (!process.waitFor(limit)) {
         throw new TemplateException(
-            "%s did not finish within %d s.".formatted(what, TIMEOUT_SECONDS));
+            "%s did not finish within %d s.".formatted(what, limit.toSeconds()));
       }
       return process.exitValue();
     } catch (InterruptedException _) {

@@ -1,11 +1,13 @@
 package dev.koi.wire.api;
 
 import dev.koi.core.rollout.NodePlan;
+import dev.koi.core.rollout.UpgradeOffer;
 import dev.koi.wire.seal.Hashes;
 import io.avaje.jsonb.Json;
 import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The answer to a {@link ChangeRequest}.
@@ -14,6 +16,7 @@ import java.util.List;
  * @param nodes those that are still checking; once all have, those that the leader knows
  * @param revision the one that is, or would be, rolled out
  * @param interruptions what would stop or be removed while it runs
+ * @param upgrade what each node says about an upgrade; null for any other change
  */
 @Json
 public record ChangeAnswer(
@@ -24,7 +27,8 @@ public record ChangeAnswer(
     List<Note> errors,
     List<Note> warnings,
     List<DefinitionView.Step> steps,
-    List<String> interruptions) {
+    List<String> interruptions,
+    @Nullable List<UpgradeOffer> upgrade) {
 
   /** How far the change is. */
   public enum State {
@@ -51,7 +55,7 @@ public record ChangeAnswer(
   /** An answer without a plan. */
   public static ChangeAnswer of(State state, int need, List<String> nodes, long revision) {
     return new ChangeAnswer(
-        state, need, nodes, revision, List.of(), List.of(), List.of(), List.of());
+        state, need, nodes, revision, List.of(), List.of(), List.of(), List.of(), null);
   }
 
   /** The warnings about which a user on a terminal is asked. */
@@ -64,7 +68,8 @@ public record ChangeAnswer(
   }
 
   public ChangeAnswer in(State next) {
-    return new ChangeAnswer(next, need, nodes, revision, errors, warnings, steps, interruptions);
+    return new ChangeAnswer(
+        next, need, nodes, revision, errors, warnings, steps, interruptions, upgrade);
   }
 
   /** Names the interruptions, so that consent to them is consent to no others. */

@@ -23,6 +23,8 @@ import dev.koi.core.rollout.RolloutOptions;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.TakenAddress;
 import dev.koi.core.rollout.Target;
+import dev.koi.core.rollout.Upgrade;
+import dev.koi.core.rollout.UpgradeOffer;
 import io.avaje.json.JsonAdapter;
 import io.avaje.json.JsonReader;
 import io.avaje.json.JsonWriter;
@@ -41,6 +43,8 @@ import org.jspecify.annotations.Nullable;
   PriorFault.class,
   Operation.class,
   Operation.Restore.class,
+  Upgrade.class,
+  UpgradeOffer.class,
   Drill.class,
   Drill.Schedule.class,
   Drill.Leg.class,
