@@ -174,6 +174,10 @@ final class SimCopy {
     if (target.drill() != null) {
       return new DefinitionCopy.Planned(NodePlan.of(0, List.of()), List.of(), null);
     }
+    if (operation != null && operation.converts()) {
+      return new DefinitionCopy.Planned(
+          NodePlan.of(0, ofConversion(operation, wanted)), List.of(), null);
+    }
     if (operation != null) {
       ServiceChange change = ofFirstService(Objects.requireNonNull(operation.step()));
       GroupChange one = new GroupChange(Objects.requireNonNull(operation.group()), List.of(change));
@@ -195,19 +199,29 @@ final class SimCopy {
         layout == null ? null : layout.parse().configuration().groups());
   }
 
+  private List<GroupChange> ofConversion(Operation operation, SimDefinition wanted) {
+    ServiceChange.Kind kind =
+        Objects.requireNonNull(operation.upgrade())
+            .stepOf(
+                node.name().equals(String.valueOf(operation.node())), changes(wanted).isEmpty());
+    return kind == null || !node.isRunner()
+        ? List.of()
+        : List.of(new GroupChange(GroupName.DEFAULT, List.of(ofFirstService(kind))));
+  }
+
   private static boolean hasFlaw(SimDefinition wanted, List<GroupChange> groups, Flaw flaw) {
     return groups.stream().anyMatch(change -> wanted.files(change.group()).flaw() == flaw);
   }
 
   private DefinitionCopy.Result write(
       Target target, SimDefinition wanted, boolean settings, List<GroupChange> groups) {
-    if (target.operation() != null) {
+    if (target.operation() != null && !(target.converts() && groups.getFirst().stopsGroup())) {
       return new DefinitionCopy.Installed();
     }
     if (hasFlaw(wanted, groups, Flaw.WRITE)) {
       return new DefinitionCopy.Failed("simulated: no space left on device");
     }
-    if (!changes(wanted).containsAll(groups)) {
+    if (!target.converts() && !changes(wanted).containsAll(groups)) {
       scene.oracle().violated(scene.now(), node.name() + " follows an outdated plan: " + groups);
     }
     revision = Math.max(revision, target.revision());

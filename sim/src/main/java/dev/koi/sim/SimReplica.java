@@ -4,6 +4,7 @@ import dev.koi.core.runner.Ending;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,6 +51,14 @@ final class SimReplica {
   boolean positionFails;
   boolean followFails;
   boolean promoteFails;
+
+  /** The major version that the node's revision names; it counts only in tests of an upgrade. */
+  IntSupplier program = () -> 0;
+
+  /** That of the log. With another program the replica has no data, unless it has converted it. */
+  int version;
+
+  private boolean converted;
 
   /** One entry of the log. Two logs that share an entry are equal up to it. */
   record Write(long epoch, long number) {}
@@ -129,6 +138,7 @@ final class SimReplica {
     return !other.stopping
         && service.isStarted()
         && other.service.isStarted()
+        && program.getAsInt() == other.version
         && cluster().isConnected(this, other);
   }
 
@@ -152,6 +162,9 @@ final class SimReplica {
 
   /** A script of the service begins. Returns how it will behave. */
   Habits.Behaviour begins(Map<String, String> variables, Habits.Behaviour usual) {
+    if (List.of("start", "position").contains(action(variables)) && version == program.getAsInt()) {
+      converted = false;
+    }
     switch (action(variables)) {
       case "promote" -> {
         epoch = 0;
@@ -188,6 +201,10 @@ final class SimReplica {
     SimReplica master = master(variables);
     upstream = null;
     boolean possible = !followFails && reaches(master) && master.isWritable();
+    if (possible && version != master.version) {
+      wipe();
+      version = master.version;
+    }
     boolean copies = possible && (log.isEmpty() || !isPrefixOf(master));
     if (copies) {
       rewindTo(master);
@@ -235,15 +252,18 @@ final class SimReplica {
         followed = master.epoch;
       }
       case "promote" -> {
-        if (promoteFails || !service.isStarted()) {
+        if (promoteFails || !service.isStarted() || (version != program.getAsInt() && !converted)) {
           return exit(1);
         }
+        version = program.getAsInt();
+        converted = false;
         applySync(variables);
         epoch = Long.parseLong(variable(variables, "KOI_EPOCH"));
         cluster().promoted(this);
       }
       case "sync" -> applySync(variables);
       case "demote" -> demote(variables);
+      case "upgrade" -> converted |= variable(variables, "KOI_UPGRADE").equals("convert");
       default -> {}
     }
     return exit(0);
@@ -260,6 +280,9 @@ final class SimReplica {
             .violated(scene.now(), name + " is asked for its final position while it is promoted");
       }
       upstream = null;
+    }
+    if (version != program.getAsInt()) {
+      return new Ending.Report(new Ending.Exited(0), List.of("0"));
     }
     String timeline = settings.timelines() && !log.isEmpty() ? log.getLast().epoch() + " " : "";
     String position = timeline + log.size();

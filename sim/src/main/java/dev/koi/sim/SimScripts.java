@@ -216,6 +216,7 @@ final class SimScripts {
         .forEach((action, script) -> targets.put(script.path(), new Target(service, action)));
     targets.put(service.spec().folder() + "/reload", new Target(service, Action.FAILED));
     targets.put(service.spec().folder() + "/restore", new Target(service, Action.FAILED));
+    targets.put(service.spec().folder() + "/upgrade", new Target(service, Action.FAILED));
     if (shape.replication() != null) {
       replica = new SimReplica(scene, name, service, shape.replication(), chance.fork());
       for (ReplicaAction action : ReplicaAction.values()) {

@@ -262,6 +262,7 @@ class AdviceTest {
             Map.entry("test/cluster/interfaces/slow_doctor.py", List.of("doctor")),
             Map.entry("test/cluster/interfaces/slow_explain.py", List.of("simulate")),
             Map.entry("test/cluster/replicas/slow_replica_drills.py", List.of("drill")),
+            Map.entry("test/cluster/replicas/slow_replica_upgrades.py", List.of("replica upgrade")),
             Map.entry(
                 "test/cluster/interfaces/slow_http.py",
                 List.of("token create", "token list", "token revoke")),

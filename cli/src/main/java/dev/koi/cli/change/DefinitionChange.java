@@ -345,7 +345,9 @@ public final class DefinitionChange {
     asksScripts = intent() == ChangeRequest.Intent.COMMIT;
     Operation operation = Operation.ofUpgrade(offers.offers().getFirst().group(), null, upgrade);
     if (upgrade.converts()) {
-      throw Refused.because("this koi cannot convert the data of a service");
+      DefinitionLog log = log();
+      Definition converted = offers.applyTo(client.open(log.currentRevision()));
+      return propose(log, converted, -1, "upgrade to " + asked.to() + ": ", operation);
     }
     return operate(operation);
   }
@@ -411,6 +413,17 @@ public final class DefinitionChange {
 
   private int propose(DefinitionLog log, Definition wanted, long origin, String prefix)
       throws Refused {
+    return propose(log, wanted, origin, prefix, null);
+  }
+
+  /** With {@code conversion}, that operation rolls the revision out. */
+  private int propose(
+      DefinitionLog log,
+      Definition wanted,
+      long origin,
+      String prefix,
+      @Nullable Operation conversion)
+      throws Refused {
     requireLevelOfKeys(wanted);
     Bundle bundle = client.seal(wanted, log.currentRevision());
     Rollout running = log.isRollingOut() ? log.rollout() : null;
@@ -439,7 +452,7 @@ public final class DefinitionChange {
             0,
             null,
             summary,
-            null,
+            conversion,
             rolloutOptions(),
             consent());
     return send(request, bundle, wanted);

@@ -3,10 +3,14 @@ package dev.koi.cli.change;
 import dev.koi.cli.request.Refused;
 import dev.koi.core.rollout.Upgrade;
 import dev.koi.core.rollout.UpgradeOffer;
+import dev.koi.services.definition.Definition;
+import dev.koi.services.definition.DefinitionEdits;
 import dev.koi.wire.api.ChangeView;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,6 +29,46 @@ record UpgradeOffers(List<UpgradeOffer> offers, String to) {
           "the nodes' scripts `upgrade` name different ways; `koi doctor` compares them");
     }
     return offers.getFirst().way();
+  }
+
+  /** The definition with the parameters that the nodes name. Equal values are set for all. */
+  Definition applyTo(Definition definition) throws Refused {
+    UpgradeOffer first = offers.getFirst();
+    if (!edits(definition).exists()) {
+      throw Refused.because(
+          first.service()
+              + " is not in the cluster definition; first apply what `koi export --local` prints");
+    }
+    Map<String, List<String>> shared = parameters(first);
+    Definition result = edits(definition).set(shared, null);
+    for (UpgradeOffer offer : offers) {
+      Map<String, List<String>> own = parameters(offer);
+      if (!own.keySet().equals(shared.keySet())) {
+        throw Refused.because(
+            "the service is set up differently on %s and %s".formatted(first.node(), offer.node()));
+      }
+      own.replaceAll((name, value) -> value.equals(shared.get(name)) ? List.of("") : value);
+      result = edits(result).set(own, offer.node().text());
+    }
+    return result;
+  }
+
+  private DefinitionEdits edits(Definition definition) {
+    UpgradeOffer first = offers.getFirst();
+    return new DefinitionEdits(definition, first.group().text(), first.service().text());
+  }
+
+  private static Map<String, List<String>> parameters(UpgradeOffer offer) throws Refused {
+    Map<String, List<String>> values = new TreeMap<>();
+    for (String parameter : offer.parameters()) {
+      String[] pair = parameter.split("=", 2);
+      if (pair.length < 2 || !pair[0].matches("[a-z][a-z0-9_]*")) {
+        throw Refused.because(
+            "cannot understand this parameter from " + offer.node() + ": " + parameter);
+      }
+      values.put(pair[0], List.of(pair[1]));
+    }
+    return values;
   }
 
   ChangeView.Upgrade view() {

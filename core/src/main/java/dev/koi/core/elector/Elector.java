@@ -452,7 +452,10 @@ public final class Elector {
     if (forced != null) {
       relocate(name, group, node, forced);
     } else if (group.manual()) {
-      recall(name, group, node, Recall.MANUAL);
+      // A conversion names the holder as the target, so that its clients are paused as for a move.
+      if (!node.equals(group.target()) || isPrepared(name, node, List.of(node), true)) {
+        recall(name, group, node, Recall.MANUAL);
+      }
     } else if (desk.allowed() != null
         && at.now().since(desk.allowed()).compareTo(holder.timing().electorWait()) > 0
         && candidates().isIdle(node, name, desk.epoch())) {

@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * while one of them is ready. None of this is stored, so a new leader begins again.
  *
  * @param since when the attempt began, or when it was given up or waived
- * @param successors the nodes that may take over, the best first
+ * @param successors the nodes that may take over, the best first; the master itself if it is to
+ *     return
  * @param scripted those of the master and the successors that have the script; the others are ready
  * @param answers the latest of each node that has answered
  */
@@ -84,7 +85,7 @@ public record Preparation(
   /** The same with the nodes as they are now. One that has left must answer anew if it returns. */
   public Preparation among(List<NodeId> candidates, Predicate<NodeId> hasScript) {
     List<NodeId> asked =
-        Stream.concat(candidates.stream(), Stream.of(master)).filter(hasScript).toList();
+        Stream.concat(candidates.stream(), Stream.of(master)).distinct().filter(hasScript).toList();
     PersistentMap<NodeId, PrepareAnswer> kept = answers;
     for (NodeId node : answers.keySet()) {
       kept = asked.contains(node) ? kept : kept.without(node);
@@ -106,7 +107,9 @@ public record Preparation(
 
   /** A master that is no longer asked undoes its part. */
   private Preparation withoutStaleMaster() {
-    return successors.stream().anyMatch(this::isReady) ? this : with(answers.without(master));
+    return successors.contains(master) || successors.stream().anyMatch(this::isReady)
+        ? this
+        : with(answers.without(master));
   }
 
   private Preparation with(PersistentMap<NodeId, PrepareAnswer> next) {
@@ -164,6 +167,9 @@ public record Preparation(
   }
 
   private boolean hasSuccessor(Moment now) {
+    if (successors.contains(master)) {
+      return true;
+    }
     return successors.stream().anyMatch(this::isReady)
         && (now.since(since).compareTo(WAIT_FOR_OTHERS) >= 0
             || successors.stream().allMatch(node -> isReady(node) || answers.containsKey(node)));

@@ -58,8 +58,12 @@ public record DefinitionLog(
     if (rollout != null && rollout.isUnderWay()) {
       Operation operation = rollout.operation();
       RolloutOptions options = rollout.options();
-      if (operation != null) {
+      if (operation != null && !operation.converts()) {
         return Target.of(rollout.id(), operation, options);
+      }
+      if (operation != null && rollout.phase() == Rollout.Phase.RUNNING) {
+        return Target.of(Target.Mode.ROLL_OUT, rollout.id(), currentRevision(), highest(), options)
+            .with(operation);
       }
       return rollout.phase() == Rollout.Phase.RUNNING
           ? Target.of(Target.Mode.ROLL_OUT, rollout.id(), currentRevision(), highest(), options)
@@ -97,6 +101,11 @@ public record DefinitionLog(
         next.number(), kept, running(start, next.number(), former, null), holds);
   }
 
+  /** Begins a conversion, which rolls out this revision. */
+  public DefinitionLog begin(Revision next, Operation conversion, Rollout.Start start) {
+    return begin(next, start, true).with(conversion);
+  }
+
   /** Begins an operation on a service. */
   public DefinitionLog begin(Operation operation, Rollout.Start start) {
     return new DefinitionLog(
@@ -121,6 +130,10 @@ public record DefinitionLog(
 
   /** The scheduler has stopped the running operation. */
   public DefinitionLog failed(RolloutFailure why) {
+    if (why instanceof RolloutFailure.UpgradeReturned) {
+      return stopped(
+          Objects.requireNonNullElse(Objects.requireNonNull(rollout).failure(), why.words()), true);
+    }
     Drill drill = drill();
     if (drill != null && why instanceof RolloutFailure.DrillFailed(DrillResult result)) {
       return takingBack(drill.failed(result), why.words());
@@ -160,12 +173,42 @@ public record DefinitionLog(
       return takingBack(drill.stopped(true), why);
     }
     Rollout was = Objects.requireNonNull(rollout);
+    Operation operation = was.operation();
+    if (operation == null || !operation.converts()) {
+      return stopped(why, true);
+    }
+    Upgrade upgrade = Objects.requireNonNull(operation.upgrade());
+    return switch (upgrade.stage()) {
+      // SAFETY D12: only the scheduler can tell whether the grant has been made.
+      case GRANT ->
+          new DefinitionLog(
+              current,
+              revisions,
+              was.with(operation.in(Upgrade.Stage.WITHDRAW))
+                  .in(Rollout.Phase.RUNNING, cut(why, MAX_FAILURE)),
+              holds);
+      case WITHDRAW -> this;
+      case FOLLOW, FINISH ->
+          stopped(
+              ("version %s counts, and the standbys get it by themselves, but its statistics and"
+                      + " its backup may be missing: %s")
+                  .formatted(upgrade.to(), why),
+              false);
+      case DESCRIBE, NODES, PREPARE, STOP, CONVERT -> stopped(why, true);
+    };
+  }
+
+  /** With {@code blamesRevision}, a revision that it rolls out has failed, and is taken back. */
+  private DefinitionLog stopped(String why, boolean blamesRevision) {
+    Rollout was = Objects.requireNonNull(rollout);
     String text = Objects.requireNonNull(cut(why, MAX_FAILURE));
     boolean isNew =
-        was.operation() == null && currentRevision().timeMillis() == was.startedMillis();
+        blamesRevision
+            && (was.operation() == null || was.operation().converts())
+            && currentRevision().timeMillis() == was.startedMillis();
     List<Revision> marked =
         revisions.stream().map(r -> isNew && r.number() == current ? r.failed(text) : r).toList();
-    return was.former() == Rollout.NO_FORMER
+    return was.former() == Rollout.NO_FORMER || !blamesRevision
         ? new DefinitionLog(current, marked, was.in(Rollout.Phase.FAILED, text), holds)
         : new DefinitionLog(was.former(), marked, was.in(Rollout.Phase.TAKING_BACK, text), holds);
   }
@@ -175,7 +218,8 @@ public record DefinitionLog(
     Rollout was = Objects.requireNonNull(rollout);
     boolean forward = was.phase() == Rollout.Phase.RUNNING;
     Rollout.Phase next = forward ? Rollout.Phase.DONE : Rollout.Phase.TAKEN_BACK;
-    return new DefinitionLog(current, revisions, was.in(next, was.failure()), holds);
+    return new DefinitionLog(
+        current, revisions, was.in(next, forward ? null : was.failure()), holds);
   }
 
   /** The running operation has reached its next stage. */

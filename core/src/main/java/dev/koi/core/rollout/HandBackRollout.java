@@ -1,6 +1,5 @@
 package dev.koi.core.rollout;
 
-import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Situation;
@@ -10,14 +9,11 @@ import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
-import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.status.Groups;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedSet;
-import java.util.TreeSet;
 
 /**
  * Decides the next step of a hand-back. The master's copy runs without a lease afterwards, so its
@@ -132,20 +128,10 @@ final class HandBackRollout {
 
   /** Such a node would return with the service, and could be promoted beside the master's copy. */
   private SortedSet<NodeName> absentRunners() {
-    SortedSet<NodeName> names = new TreeSet<>(Set.of(keeper));
-    GroupSpec spec = turn.at.agreed().spec().group(group);
-    ReplicaSet set = state.replicas();
-    if (spec != null && !spec.runners().isEmpty()) {
-      names.addAll(spec.runners());
-    } else {
-      turn.at.heard().peers().values().stream()
-          .filter(peer -> peer.card().runner())
-          .forEach(peer -> names.add(peer.card().name()));
-      if (set != null) {
-        set.members().forEach(member -> names.add(member.name()));
-      }
+    SortedSet<NodeName> names = turn.absentRunners(group);
+    if (turn.named(keeper) == null) {
+      names.add(keeper);
     }
-    turn.nodes.forEach(node -> names.remove(node.name()));
     return names;
   }
 

@@ -93,7 +93,12 @@ public record NodePlan(
   /** What is left when this group is done. */
   public NodePlan without(GroupName group) {
     List<GroupChange> left = groups.stream().filter(c -> !c.group().equals(group)).toList();
-    return new NodePlan(revision, settings, keys, left, errors, warnings, taken, upgrade);
+    return with(left);
+  }
+
+  /** The same with other steps for the groups. */
+  public NodePlan with(List<GroupChange> other) {
+    return new NodePlan(revision, settings, keys, other, errors, warnings, taken, upgrade);
   }
 
   /** What is left when the settings are done. */

@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A roll-out that acts on one service, and changes no definition.
+ * A roll-out that acts on one service. Only a conversion changes the definition with that.
  *
  * @param service null: the group's replicated service
  * @param group null: the one that has the service
@@ -197,6 +197,15 @@ public record Operation(
   /** The service's name, or else the group's. */
   public String subject() {
     return service != null ? service.text() : String.valueOf(group);
+  }
+
+  /** Whether it is an upgrade that converts the data, and rolls out a revision with that. */
+  public boolean converts() {
+    return upgrade != null && upgrade.converts();
+  }
+
+  Operation in(Upgrade.Stage next) {
+    return ofUpgrade(group, node, Objects.requireNonNull(upgrade).in(next));
   }
 
   Operation in(Stage next) {

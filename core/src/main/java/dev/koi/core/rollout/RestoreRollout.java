@@ -10,10 +10,8 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.Position;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -182,28 +180,9 @@ final class RestoreRollout {
           case INSTALL -> 2;
           case PROMOTE -> GroupHealth.isPromoted(turn.at, group) ? 4 : 3;
         };
-    List<RolloutStep> steps = new ArrayList<>();
-    for (RolloutStep step : plan(operation)) {
-      int index = steps.size();
-      String own = node == null ? "waiting for " + name : node.progress().note();
-      String note = current == 4 ? standbyProblem().orElse(own) : own;
-      steps.add(
-          finished || index < current
-              ? step.in(RolloutStep.State.DONE)
-              : index == current ? step.in(RolloutStep.State.RUNNING).noting(note) : step);
-    }
-    return steps;
-  }
-
-  private Optional<String> standbyProblem() {
-    for (RolloutTurn.Node each : turn.nodes) {
-      GroupReport report = each.peer().group(group);
-      List<String> problems = report == null ? List.of() : GroupHealth.problems(report);
-      if (!each.name().equals(name) && !problems.isEmpty()) {
-        return Optional.of(each.name() + ": " + problems.getFirst());
-      }
-    }
-    return Optional.empty();
+    String own = node == null ? "waiting for " + name : node.progress().note();
+    String note = current == 4 ? turn.problemBeside(name, group).orElse(own) : own;
+    return RolloutStep.asFarAs(plan(operation), finished ? Integer.MAX_VALUE : current, note);
   }
 
   static List<RolloutStep> plan(Operation operation) {

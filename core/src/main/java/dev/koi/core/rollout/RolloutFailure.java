@@ -51,6 +51,15 @@ public sealed interface RolloutFailure {
   /** The node that was to keep a service is no longer the last master of its group. */
   record MasterChanged(GroupName group) implements RolloutFailure {}
 
+  /** The demotion before a conversion could not be prepared. */
+  record NotStopped(GroupName group, String why) implements RolloutFailure {}
+
+  /** A conversion was to reuse the master's files, and no standby has all of its data. */
+  record NoCurrentStandby(GroupName group) implements RolloutFailure {}
+
+  /** It is certain that the old version counts, and not the converted data. */
+  record UpgradeReturned(GroupName group) implements RolloutFailure {}
+
   /** A step of a drill has shown a fault. */
   record DrillFailed(DrillResult result) implements RolloutFailure {}
 
@@ -83,6 +92,12 @@ public sealed interface RolloutFailure {
       case NotPrepared n ->
           "%s stays on %s, because %s; try again when that has changed, or use --in-place"
               .formatted(n.group(), n.master(), n.why());
+      case NotStopped n ->
+          "%s was not stopped, because %s; try again when that has changed"
+              .formatted(n.group(), n.why());
+      case NoCurrentStandby n ->
+          "no standby of " + n.group() + " has received the master's last writes";
+      case UpgradeReturned u -> u.group() + " got a master with the old version meanwhile";
       case MoveFailed m -> "%s did not move away from %s".formatted(m.group(), m.master());
       case BecameMaster b ->
           "%s has become the master of %s, and keeps its data".formatted(b.node(), b.group());

@@ -61,6 +61,13 @@ public record RolloutPreview(
       return new RolloutPreview(
           DrillSteps.of(operation), DrillSteps.interruptions(at, operation), List.of(), null);
     }
+    if (operation != null && operation.converts()) {
+      return new RolloutPreview(
+          ConversionSteps.plan(operation),
+          ConversionSteps.interruptions(at, operation, plans.values()),
+          List.of(),
+          null);
+    }
     RolloutPreview played =
         operation != null && target.restores()
             ? new RolloutPreview(RestoreRollout.plan(operation), List.of(), List.of(), null)

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  *   <li>the services of each group ({@link GroupRollout}), all groups side by side.
  * </ol>
  *
- * A restore and a drill have their own order ({@link RestoreRollout}, {@link DrillRollout}).
+ * A restore, a conversion and a drill have their own order ({@link RestoreRollout}, {@link
+ * ConversionRollout}, {@link DrillRollout}).
  */
 public final class RolloutScheduler {
 
@@ -71,14 +72,16 @@ public final class RolloutScheduler {
     Drill drill = target.drill();
     for (RolloutTurn.Node node : turn.nodes) {
       String obstacle = node.progress().obstacle();
-      if (obstacle != null && (drill == null || drill.stage() != Drill.Stage.BACK)) {
+      if (obstacle != null
+          && !withdraws()
+          && (drill == null || drill.stage() != Drill.Stage.BACK)) {
         turn.fail(new RolloutFailure.Refused(node.name(), obstacle));
       }
     }
     if (turn.actions.isEmpty()
         && (drill != null
             ? new DrillRollout(turn, record, health).advance()
-            : hasAllPlans(turn) && advance(turn) && mayFinish(turn))) {
+            : (target.converts() || hasAllPlans(turn)) && advance(turn) && mayFinish(turn))) {
       finished = true;
       Operation operation = target.operation();
       if (operation != null && operation.isRolling()) {
@@ -107,9 +110,18 @@ public final class RolloutScheduler {
     if (latest == null) {
       return List.of();
     }
+    if (target.converts()) {
+      return ConversionSteps.of(latest, finished);
+    }
     return target.restores()
         ? new RestoreRollout(latest, record, health).steps(finished)
         : record.steps(latest);
+  }
+
+  /** Nothing but the agreed state decides how that ends. */
+  private boolean withdraws() {
+    Upgrade upgrade = target.operation() == null ? null : target.operation().upgrade();
+    return upgrade != null && upgrade.stage() == Upgrade.Stage.WITHDRAW;
   }
 
   /** A node without a plan may be in the middle of a step that an earlier leader ordered. */
@@ -139,6 +151,9 @@ public final class RolloutScheduler {
       return new HandBackRollout(turn, record).advance();
     }
     health.before.take(turn);
+    if (target.converts()) {
+      return new ConversionRollout(turn, record, health).advance();
+    }
     if (target.restores()) {
       return new RestoreRollout(turn, record, health).advance();
     }

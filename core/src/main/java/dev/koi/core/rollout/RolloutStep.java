@@ -2,6 +2,8 @@ package dev.koi.core.rollout;
 
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
@@ -46,5 +48,18 @@ public record RolloutStep(
 
   RolloutStep in(State next) {
     return new RolloutStep(node, group, action, next);
+  }
+
+  /** These steps of one sequence while the one with this index runs. */
+  static List<RolloutStep> asFarAs(List<RolloutStep> plan, int current, @Nullable String note) {
+    List<RolloutStep> steps = new ArrayList<>();
+    for (RolloutStep step : plan) {
+      int index = steps.size();
+      steps.add(
+          index < current
+              ? step.in(State.DONE)
+              : index == current ? step.in(State.RUNNING).noting(note) : step);
+    }
+    return steps;
   }
 }

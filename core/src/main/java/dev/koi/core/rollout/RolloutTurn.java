@@ -2,17 +2,21 @@ package dev.koi.core.rollout;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.elector.DistantNodes;
 import dev.koi.core.elector.Forecast;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.replication.ReplicaSet;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -73,6 +77,47 @@ final class RolloutTurn {
 
   @Nullable Node node(@Nullable NodeId id) {
     return nodes.stream().filter(node -> node.id().equals(id)).findFirst().orElse(null);
+  }
+
+  @Nullable Node named(NodeName name) {
+    return nodes.stream().filter(node -> node.name().equals(name)).findFirst().orElse(null);
+  }
+
+  /** The nodes that may run the group, and are not among {@link #nodes}. */
+  SortedSet<NodeName> absentRunners(GroupName group) {
+    SortedSet<NodeName> names = runners(at, group);
+    nodes.forEach(node -> names.remove(node.name()));
+    return names;
+  }
+
+  /** The nodes that may run the group, heard or not. */
+  static SortedSet<NodeName> runners(Situation at, GroupName group) {
+    SortedSet<NodeName> names = new TreeSet<>();
+    GroupSpec spec = at.agreed().spec().group(group);
+    ReplicaSet set = at.agreed().group(group).replicas();
+    if (spec != null && !spec.runners().isEmpty()) {
+      names.addAll(spec.runners());
+    } else {
+      at.heard().peers().values().stream()
+          .filter(peer -> peer.card().runner())
+          .forEach(peer -> names.add(peer.card().name()));
+      if (set != null) {
+        set.members().forEach(member -> names.add(member.name()));
+      }
+    }
+    return names;
+  }
+
+  /** A problem that another node than this one has with the group, after its name. */
+  Optional<String> problemBeside(NodeName name, GroupName group) {
+    for (Node each : nodes) {
+      GroupReport report = each.peer().group(group);
+      List<String> problems = report == null ? List.of() : GroupHealth.problems(report);
+      if (!each.name().equals(name) && !problems.isEmpty()) {
+        return Optional.of(each.name() + ": " + problems.getFirst());
+      }
+    }
+    return Optional.empty();
   }
 
   boolean isUndecided(NodeId id) {

@@ -65,6 +65,15 @@ public record Target(
     return operation == null ? null : operation.drill();
   }
 
+  public boolean converts() {
+    return operation != null && operation.converts();
+  }
+
+  /** The same with this operation. A conversion has both a revision and an operation. */
+  public Target with(Operation other) {
+    return new Target(mode, token, revision, origin, bundle, pieces, highest, other, options);
+  }
+
   boolean restores() {
     return operation != null && operation.restore() != null;
   }

@@ -45,9 +45,9 @@ public record Upgrade(String to, @Nullable String program, Stage stage, Epoch ep
     GRANT,
     /** A failure or an order has stopped {@link #GRANT}, but the grant may have been made. */
     WITHDRAW,
-    /** The new version serves, and the standbys install the new revision. */
+    /** The converted node was granted the group, and has yet to be promoted. */
     FOLLOW,
-    /** The master does what need not delay its clients, while the standbys are copied. */
+    /** The standbys install the new revision, and the master does what need not delay clients. */
     FINISH,
   }
 
@@ -80,6 +80,11 @@ public record Upgrade(String to, @Nullable String program, Stage stage, Epoch ep
     return stage == Stage.NODES || stage == Stage.PREPARE;
   }
 
+  /** Whether the converted node has not been seen with its grant yet. */
+  boolean isBeforeGrant() {
+    return stage != Stage.FOLLOW && stage != Stage.FINISH;
+  }
+
   Upgrade in(Stage next) {
     return new Upgrade(to, program, next, epoch, link);
   }
@@ -91,6 +96,19 @@ public record Upgrade(String to, @Nullable String program, Stage stage, Epoch ep
       case NODES, CONVERT -> ServiceChange.Kind.UPGRADE;
       case FINISH -> ServiceChange.Kind.FINISH_UPGRADE;
       case STOP, GRANT, WITHDRAW, FOLLOW -> null;
+    };
+  }
+
+  /**
+   * One node's step in this stage of a conversion; null if it has none. The master converts and
+   * gets the revision in one step, because its service would undo the conversion if it started
+   * between.
+   */
+  public ServiceChange.@Nullable Kind stepOf(boolean isConverted, boolean hasRevision) {
+    return switch (stage) {
+      case CONVERT -> isConverted && !hasRevision ? step() : null;
+      case FOLLOW, FINISH -> hasRevision ? step() : ServiceChange.Kind.RESTART;
+      case DESCRIBE, NODES, PREPARE, STOP, GRANT, WITHDRAW -> step();
     };
   }
 

@@ -7,6 +7,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.HeardReplicas;
 import java.util.Objects;
+import java.util.SortedSet;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether an {@link Upgrade} may begin. */
@@ -36,6 +37,16 @@ public final class UpgradeAdmission {
           "%1$s has no master; `koi why %1$s` says why".formatted(group));
     }
     GroupState state = at.agreed().group(group);
+    if (upgrade.converts()) {
+      SortedSet<NodeName> absent = RolloutTurn.runners(at, group);
+      at.heard().fresh(at.now(), at.settings().patience()).stream()
+          .filter(peer -> !at.agreed().spec().nodeMaintenance().containsKey(peer.id()))
+          .forEach(peer -> absent.remove(peer.card().name()));
+      if (!absent.isEmpty()) {
+        return new ReplicaOperations.Refused(
+            new RolloutFailure.NodeMissing(absent.first(), group).words());
+      }
+    }
     boolean link =
         upgrade.converts()
             && heard.reports().values().stream()

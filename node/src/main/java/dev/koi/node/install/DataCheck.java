@@ -10,6 +10,7 @@ import dev.koi.services.template.NewService;
 import dev.koi.services.template.TemplateException;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,6 +22,8 @@ final class DataCheck {
   private static final String IN_TWO_STEPS =
       " To rename a service or change its group, remove it first, then add it with `data` set to"
           + " its old folder.";
+
+  private static final int MAX_NOTE_BYTES = 8192;
 
   private final CopyPlan plan;
 
@@ -46,8 +49,19 @@ final class DataCheck {
           "replicated: it must stay true, or a node with old data could become master");
     }
     Path before = installed().get(service.place());
-    if (after.equals(before)) {
+    if (after.equals(before) || (before != null && plan.target.converts())) {
       return false;
+    }
+    if (before != null
+        && plan.target.mode() != Target.Mode.ROLL_OUT
+        && (isUpgradeOf(after, before) || isUpgradeOf(before, after))) {
+      return false; // The node was absent when a conversion ended or was taken back.
+    }
+    if (before != null && isUpgradeOf(before, after) && Files.isDirectory(before)) {
+      throw new TemplateException(
+          ("data: `koi replica upgrade` has replaced %s by %s, and the old version would lack all"
+                  + " later writes. Take this service's parameters from what `koi export` prints.")
+              .formatted(after, before));
     }
     if (before != null && Files.isDirectory(before) && !FolderScan.list(before).isEmpty()) {
       throw new TemplateException(
@@ -67,6 +81,14 @@ final class DataCheck {
     }
     planned.put(service.place(), after);
     return true;
+  }
+
+  /** Whether the script {@code upgrade} has noted that one data folder replaces the other. */
+  private static boolean isUpgradeOf(Path newer, Path older) throws IOException {
+    Path note = Path.of(newer + ".koi", "predecessor");
+    return Files.isRegularFile(note, LinkOption.NOFOLLOW_LINKS)
+        && Files.size(note) < MAX_NOTE_BYTES
+        && Files.readString(note).strip().equals(older.toString());
   }
 
   /** A service that the same change removes was probably renamed, or put into another group. */

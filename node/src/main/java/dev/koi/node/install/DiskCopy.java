@@ -69,6 +69,10 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
           if (target.handsBack()) {
             return new Planned(HandBack.plan(node, target, check), List.of(), null);
           }
+          if (target.converts()) {
+            return new Planned(
+                ConversionPlan.of(node, target, cipher(node).open(bundle), check), List.of(), null);
+          }
           if (target.operation() != null) {
             return new Planned(OperationPlan.of(node, target, check), List.of(), null);
           }
@@ -90,6 +94,10 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
           if (target.handsBack()) {
             HandBack.carryOut(node, target);
           }
+          if (target.converts() && groups.stream().anyMatch(GroupChange::stopsGroup)) {
+            Definition wanted = cipher(node).open(bundle);
+            return write(ConversionPlan.copyPlan(node, target, wanted), wanted, false);
+          }
           if (target.operation() != null) {
             return new Installed();
           }
@@ -97,18 +105,24 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
               groups.stream().map(GroupChange::group).collect(Collectors.toSet());
           Definition definition = cipher(node).open(bundle);
           CopyPlan plan = new CopyPlan(node, target, definition, names::contains);
-          if (!plan.errors.isEmpty()) {
-            NodePlan refused = plan.planned(DefinitionCipher.redactor(definition)).plan();
-            return new Failed(refused.errors().getFirst().toString());
-          }
+
           // The services that are stopped by now are those of the earlier plan.
-          if (!Set.copyOf(plan.groups()).equals(Set.copyOf(groups))) {
+          if (plan.errors.isEmpty() && !Set.copyOf(plan.groups()).equals(Set.copyOf(groups))) {
             return new Failed("a service's folder was changed during the roll-out");
           }
-          PlanWriter.commit(plan, settings);
-          FileTransaction.recover(node.copyFolder());
-          return new Installed();
+          return write(plan, definition, settings);
         });
+  }
+
+  private static Result write(CopyPlan plan, Definition definition, boolean settings)
+      throws IOException {
+    if (!plan.errors.isEmpty()) {
+      NodePlan refused = plan.planned(DefinitionCipher.redactor(definition)).plan();
+      return new Failed(refused.errors().getFirst().toString());
+    }
+    PlanWriter.commit(plan, settings);
+    FileTransaction.recover(plan.node.copyFolder());
+    return new Installed();
   }
 
   @Override

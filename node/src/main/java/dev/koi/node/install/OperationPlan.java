@@ -94,6 +94,12 @@ final class OperationPlan {
       errors.add(
           new NodePlan.Finding(
               place, "it has no script `" + script + "` (docs/reference/replication.md)"));
+    } else if (upgrade != null
+        && upgrade.program() != null
+        && !node.running().stated().takesClusterScripts()) {
+      errors.add(
+          new NodePlan.Finding(
+              place, "node.cluster_scripts is false, so it runs no program that --program names"));
     } else if (check
         && upgrade != null
         && (upgrade.isInFirstStage() || upgrade.stage() == Upgrade.Stage.DESCRIBE)) {

@@ -163,13 +163,18 @@ final class PlanWriter {
               ? ServiceFile.hashAt(wanted.folder().resolve(file.getKey()))
               : file.getValue().hash());
     }
+    Map<String, String> programs = new TreeMap<>(wanted.programs());
+    if (before != null && plan.target.converts()) {
+      // The former revision must find the old version again if the conversion is taken back.
+      before.programs().forEach(programs::putIfAbsent);
+    }
     return new ServiceMarker(
         service.place(),
         wanted.definition().hash(),
         service.change().kind().isPassive() ? 0 : plan.target.token(),
         adopts ? plan.target.revision() : before == null ? 0 : before.adopted(),
         wanted.definition().perNode(),
-        wanted.programs(),
+        programs,
         hashes);
   }
 

@@ -81,11 +81,14 @@ final class ChangeDraft {
     long origin = request.origin() < 0 ? Long.MAX_VALUE : request.origin();
     Revision proposed =
         new Revision(next, origin, request.bundle(), request.pieces(), 0, null, null, "", null);
+    Target ofRevision =
+        Target.of(Target.Mode.ROLL_OUT, request.id(), proposed, Long.MAX_VALUE, request.options());
     this.target =
         operation == null
-            ? Target.of(
-                Target.Mode.ROLL_OUT, request.id(), proposed, Long.MAX_VALUE, request.options())
-            : Target.of(request.id(), operation, request.options());
+            ? ofRevision
+            : operation.converts()
+                ? ofRevision.with(operation)
+                : Target.of(request.id(), operation, request.options());
   }
 
   Moment asked() {
@@ -167,8 +170,7 @@ final class ChangeDraft {
     switch (asked.drill() == null
         ? ReplicaOperations.resolve(asked, at)
         : DrillAdmission.resolve(asked, at, leader.drillFacts().apply(at.now()))) {
-      case ReplicaOperations.Accepted(Operation operation) ->
-          target = Target.of(target.token(), operation, target.options());
+      case ReplicaOperations.Accepted(Operation operation) -> target = target.with(operation);
       case ReplicaOperations.Refused(String why) -> close(Response.refused(Refusal.FAILED, why));
     }
     return waiting != null;
@@ -241,7 +243,7 @@ final class ChangeDraft {
     if (rollout != null && rollout.isUnderWay()) {
       return underWay(rollout);
     }
-    if (request.operation() == null && request.base() != log.current()) {
+    if ((request.operation() == null || target.converts()) && request.base() != log.current()) {
       return "revision %d was applied meanwhile; look at it, and try again"
           .formatted(log.current());
     }
@@ -298,7 +300,9 @@ final class ChangeDraft {
     DefinitionLog next =
         operation == null
             ? log.begin(revision, start, review.isTakenBackOnFailure())
-            : log.begin(operation, start);
+            : operation.converts()
+                ? log.begin(revision, operation, start)
+                : log.begin(operation, start);
     String order =
         operation == null
             ? "apply, revision %d (%s)".formatted(number, request.summary())

@@ -77,7 +77,7 @@ final class ChangeReview {
     Revision current = log.currentRevision();
     boolean same =
         current.bundle().equals(request.bundle()) && current.failure() == null && !isStoreBehind();
-    return request.operation() != null || same
+    return (request.operation() != null && !request.operation().converts()) || same
         ? log.current()
         : Math.max(log.highest(), highestOfNodes()) + 1;
   }
@@ -102,6 +102,7 @@ final class ChangeReview {
     }
     if (errors.isEmpty()) {
       checkRestart(empty);
+      checkConversion(target);
       checkMaintenance(empty);
       checkRestartOfDaemons();
       plans.forEach(this::checkAddresses);
@@ -191,6 +192,16 @@ final class ChangeReview {
           operation.node() == null ? "no node that is heard has a" : operation.node() + " has no";
       String group = operation.group() == null ? "" : " in group " + operation.group();
       error("%s service %s%s; `koi tree` lists the services".formatted(where, name, group));
+    }
+  }
+
+  /** Its way back is the current revision, which must be known to work. */
+  private void checkConversion(Target target) {
+    if (target.converts()
+        && (!isTakenBackOnFailure()
+            || log.currentRevision().failure() != null
+            || revision() == log.current())) {
+      error("the nodes do not all have the current revision; `koi config history` shows why");
     }
   }
 

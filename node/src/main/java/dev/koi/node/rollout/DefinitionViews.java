@@ -85,7 +85,9 @@ final class DefinitionViews {
       return revision.failure() == null ? "replaced" : failed;
     }
     boolean rolling =
-        rollout != null && rollout.phase() == Rollout.Phase.RUNNING && rollout.operation() == null;
+        rollout != null
+            && rollout.phase() == Rollout.Phase.RUNNING
+            && (rollout.operation() == null || rollout.operation().converts());
     return revision.failure() != null ? "failed" : rolling ? "rolling-out" : "current";
   }
 

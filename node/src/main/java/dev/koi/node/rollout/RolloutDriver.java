@@ -105,6 +105,11 @@ final class RolloutDriver {
     Work current = work;
     current.channels.update(at.heard(), at.now());
     boolean finished = false;
+    Operation operation = target.operation();
+    if (operation != null && operation.converts()) {
+      // SAFETY D12: a grant that is proposed must be seen before the next consent is decided.
+      steered.add(Objects.requireNonNull(operation.group()));
+    }
     if (store.isFree(at.now()) && !isSteering()) {
       for (RolloutAction action :
           current.scheduler.decide(at, log.holds(), current.channels.progress())) {
@@ -184,6 +189,9 @@ final class RolloutDriver {
               "it was stopped"
                   + by
                   + ReplicaOperations.resultOfStopping(rollout.operation(), agreed));
+      if (next.equals(log)) {
+        return true; // A conversion is withdrawing its grant already.
+      }
       replace(
           next,
           () -> {
@@ -215,6 +223,9 @@ final class RolloutDriver {
 
   private void note(DefinitionLog log) {
     Rollout rollout = Objects.requireNonNull(log.rollout());
+    if (rollout.phase() == Rollout.Phase.RUNNING) {
+      return; // The outcome of a conversion is still open.
+    }
     diary.note(
         new NodeReason.RolledOut(
             DefinitionViews.outcome(log)

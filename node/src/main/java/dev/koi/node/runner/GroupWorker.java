@@ -788,7 +788,8 @@ final class GroupWorker implements WorkerState {
    */
   private void replicate(Moment now) {
     while (replication.look(services)) {
-      boolean stays = current && stopping == null && withdrawal == null && !rollout.handsBack();
+      boolean stays =
+          current && stopping == null && withdrawal == null && !rollout.excludesPositions();
       Goal goal = holder.goal(conditions(now), now);
       RunnerInput input =
           replication.step(

@@ -81,8 +81,8 @@ final class RolloutSteps {
     return update != null && update.stopsGroup();
   }
 
-  boolean handsBack() {
-    return update != null && update.handsBack();
+  boolean excludesPositions() {
+    return update != null && update.excludesPositions();
   }
 
   boolean isIncomplete() {

@@ -64,9 +64,13 @@ final class ServiceUpdate {
     return keepsServicesDown() && change.stopsGroup();
   }
 
-  /** Whether its server may run without koi by now, so that no final position may disturb it. */
-  boolean handsBack() {
-    return stopsGroup() && !change.names(kind -> kind == ServiceChange.Kind.HAND_BACK).isEmpty();
+  /** Whether no final position may disturb it: its server may run without koi, or is upgraded. */
+  boolean excludesPositions() {
+    return stopsGroup()
+        && !change
+            .names(
+                kind -> kind == ServiceChange.Kind.HAND_BACK || kind == ServiceChange.Kind.UPGRADE)
+            .isEmpty();
   }
 
   /** The services whose hand-back has succeeded on this node. */
@@ -182,9 +186,13 @@ final class ServiceUpdate {
     }
   }
 
-  /** The operation is over, so a script that only works beside the service is of no more use. */
+  /**
+   * The operation is over, so a conversion, or a script that only works beside the service, is of
+   * no more use.
+   */
   void abandon() {
-    if (phase == Phase.SCRIPTS && change.isPassive()) {
+    if (phase == Phase.SCRIPTS
+        && (change.isPassive() || "convert".equals(variables.get("KOI_UPGRADE")))) {
       scripts.interrupt();
     }
   }

@@ -67,8 +67,12 @@ public final class MoveProblems {
             : "wait, the master still serves; `koi " + keep + "` keeps it there, and ";
     return Problem.of(
         ProblemKind.MOVE_WAITING,
-        "%s waits to move from %s, because %s"
-            .formatted(group, master, PrepareRules.words(at, move.cause())),
+        "%s waits to %s %s, because %s"
+            .formatted(
+                group,
+                state.manual() ? "stop on" : "move from",
+                master,
+                PrepareRules.words(at, move.cause())),
         null,
         wait
             + "`koi move %s %s --force` stops the master regardless"
