@@ -17,9 +17,9 @@ def blocks(page, heading, **replacements):
     return found
 
 
-def run_block(case, machine, block, user="root"):
+def run_block(case, machine, block, user="root", seconds=400):
     """Runs its lines on that machine, and fails at the first that fails."""
     script = f'set -e; PATH="{ROOT}/bin:$PATH"; cd "{machine.cluster.folder}"\n{block}'
-    done = machine.run("/usr/sbin/runuser", "-u", user, "--", "sh", "-c", script, seconds=400)
+    done = machine.run("/usr/sbin/runuser", "-u", user, "--", "sh", "-c", script, seconds=seconds)
     case.assertEqual(0, done.returncode, f"{block}\n{done.stdout}")
     return done.stdout

@@ -1,4 +1,4 @@
-"""PostgreSQL 17 and 18 from conda-forge: upgrades by the manual, TLS, new databases, and logical slots."""
+"""PostgreSQL 17 and 18 from conda-forge: upgrades, TLS, new databases, and logical slots."""
 
 import shutil
 import unittest
@@ -136,28 +136,16 @@ class VersionsTest(ReplicaCase):
         self.assertEqual("170010", self.everywhere("SHOW server_version_num"))
         self.assertEqual(promotions + 1, self.promotions())
 
-    def test_5_major_upgrade(self):
-        newer = conda.install_postgresql(self.site.folder / "18", "18")
-        self.obeyed(self.site["a"], "promote", "a")
+    def test_5_major_upgrade_carries_the_options_over(self):
+        self.operate("upgrade", "--to", "18", "--program", str(conda.cached_postgresql(18)), "--yes")
         self.await_replicating()
-        stop, upgrade, move, start = blocks(
-            UPGRADES,
-            "A major version",
-            **{
-                "/usr/lib/postgresql/18/bin": newer,
-                "/usr/lib/postgresql/17/bin": self.programs,
-                "/etc/postgresql/17/main": DATA,
-                "--locale=C.UTF-8 --data-checksums": "--locale=C --no-data-checksums",
-            },
-        )
-        run_block(self, self.site["a"], stop)
-        run_block(self, self.site["a"], upgrade, user="postgres")
-        for name in self.names:
-            run_block(self, self.site[name], move)
-        run_block(self, self.site["b"], start)
-        self.assertEqual("a", self.await_replicating())
         self.assertEqual("18", self.everywhere("SHOW server_version_num")[:2])
-        type(self).version = f"postgres {newer}/postgres\n  data {DATA.replace('17', '18')}"
+        self.assertEqual("off", self.everywhere("SHOW data_checksums"))
+        self.assertEqual("C", self.everywhere("SELECT DISTINCT datcollate FROM pg_database"))
+        self.assertEqual("on", self.everywhere("SHOW ssl"))
+        for name in self.names:
+            wal = self.site.execute(name, "readlink", f"{DATA.replace('17', '18')}/pg_wal")
+            self.assertIn("/wal/koi-wal-", wal)
 
 
 if shutil.which("openssl") is None:

@@ -24,6 +24,7 @@ import dev.koi.drivers.postgresql.action.ReportPosition;
 import dev.koi.drivers.postgresql.action.Restore;
 import dev.koi.drivers.postgresql.action.Start;
 import dev.koi.drivers.postgresql.action.Sync;
+import dev.koi.drivers.postgresql.action.Upgrade;
 import dev.koi.drivers.postgresql.action.Validate;
 import dev.koi.drivers.postgresql.io.FormerDirectories;
 import dev.koi.drivers.postgresql.io.Instance;
@@ -65,6 +66,7 @@ public final class PostgresqlDriver implements Driver {
       case "validate" -> new Validate(pg).run();
       case "backup" -> new Backup(pg).run();
       case "restore" -> new Restore(pg).run();
+      case "upgrade" -> new Upgrade(pg).run();
       case "list-backups" -> new ListBackups(pg).run();
       case "copy" -> new Copy(pg).run();
       case "probe" -> new Probe(pg).run();

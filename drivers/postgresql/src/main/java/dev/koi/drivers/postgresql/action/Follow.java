@@ -12,6 +12,7 @@ import dev.koi.drivers.postgresql.facts.MasterFacts;
 import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.io.Cloner;
 import dev.koi.drivers.postgresql.io.Configuration;
+import dev.koi.drivers.postgresql.io.Conversion;
 import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.FormerDirectories;
 import dev.koi.drivers.postgresql.io.Instance;
@@ -93,6 +94,9 @@ public final class Follow {
   private void carryOut(RejoinPlan plan, Survey survey, WalSupply supply) {
     long timeline = survey.local().database() == null ? 0 : survey.database().position().timeline();
     reason = plan.explain(pg.call().node(), master.name(), pg.data().toString(), timeline);
+    if (plan.step() == RejoinPlan.Step.REFUSE || plan.step() == RejoinPlan.Step.CLONE) {
+      master.requireSameVersion();
+    }
     if (plan.step() == RejoinPlan.Step.REFUSE) {
       throw new Failure(reason);
     }
@@ -164,6 +168,7 @@ public final class Follow {
 
   private void replace(MasterFacts facts, WalSupply supply) {
     pg.out().progress("preparing a clone");
+    Conversion.retirePredecessor(pg);
     Cloner cloner = new Cloner(pg, master);
     cloner.requireRoom();
     boolean fromBackup = cloner.fromBackup(facts);

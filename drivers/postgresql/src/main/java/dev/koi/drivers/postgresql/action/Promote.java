@@ -11,6 +11,7 @@ import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Postmaster;
 import dev.koi.drivers.postgresql.facts.TimelineHistory;
 import dev.koi.drivers.postgresql.io.Configuration;
+import dev.koi.drivers.postgresql.io.Conversion;
 import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
@@ -22,6 +23,7 @@ import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.ServerLog;
 import dev.koi.drivers.postgresql.io.Staging;
 import dev.koi.drivers.postgresql.io.Starter;
+import dev.koi.drivers.postgresql.io.Statistics;
 import dev.koi.drivers.postgresql.io.WalArchive;
 import dev.koi.drivers.postgresql.io.WalScanner;
 import dev.koi.drivers.postgresql.io.WalSupply;
@@ -38,6 +40,7 @@ public final class Promote {
   private final Server server;
   private final DataDirectory data;
   private final ServerLog log;
+  private boolean upgraded;
 
   public Promote(Instance pg) {
     this.pg = pg;
@@ -67,6 +70,9 @@ public final class Promote {
     }
     sign(endRecovery(standbys));
     sync.dropSlotsOfRemovedMembers();
+    if (upgraded) {
+      new Statistics(pg).sample();
+    }
     pg.clear(Marker.REINIT, Marker.FACTS, Marker.PROBED);
     pg.conditions().clear("configuration");
     pg.conditions().clear("repository");
@@ -87,7 +93,10 @@ public final class Promote {
     }
     Disk.makeFolder(pg.state());
     if (!data.hasDatabase()) {
-      Staging.fresh(pg).createDatabase();
+      upgraded = Conversion.install(pg);
+      if (!upgraded) {
+        Staging.fresh(pg).createDatabase();
+      }
     }
     Starter starter = new Starter(pg);
     starter.ensureStarted();

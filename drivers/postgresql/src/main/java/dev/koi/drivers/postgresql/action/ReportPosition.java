@@ -5,6 +5,7 @@ import dev.koi.drivers.postgresql.facts.ControlData;
 import dev.koi.drivers.postgresql.facts.Position;
 import dev.koi.drivers.postgresql.facts.ServerPosition;
 import dev.koi.drivers.postgresql.io.Configuration;
+import dev.koi.drivers.postgresql.io.Conversion;
 import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
@@ -22,6 +23,7 @@ public record ReportPosition(Instance pg, Monitor monitor) {
 
   public void run() {
     DataDirectory data = new DataDirectory(pg);
+    Conversion.undo(pg);
     if (pg.has(Marker.INCOMPLETE)) {
       throw new Failure("No position: a clone or a rewind of " + pg.data() + " has not finished");
     }

@@ -3,6 +3,7 @@ package dev.koi.drivers.postgresql.action;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.postgresql.io.Configuration;
+import dev.koi.drivers.postgresql.io.Conversion;
 import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
@@ -21,6 +22,7 @@ public record Start(Instance pg) {
     } catch (Failure e) {
       throw new Failure(e.text() + ". The folder above it must belong to the service's user.", e);
     }
+    Conversion.undo(pg);
     new Configuration(pg).disableAutostart();
     if (!new DataDirectory(pg).isUsable() || !startUnlessReplaced()) {
       new Server(pg).stopNow();

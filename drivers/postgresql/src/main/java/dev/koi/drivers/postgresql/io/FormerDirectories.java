@@ -63,11 +63,25 @@ public record FormerDirectories(Instance pg) {
         .forEach(link -> Disk.link(link, former));
   }
 
+  /**
+   * Gives them the names of the instance that replaces this one, so that it lists and prunes them.
+   */
+  void handOverTo(Instance next) {
+    for (FormerCopy copy : named()) {
+      Path name = Path.of(next.data() + "." + suffix(Path.of(copy.name())));
+      if (!Files.exists(name)) {
+        Disk.rename(Path.of(copy.name()), name);
+      }
+    }
+  }
+
   /** Lists those with user data for {@code koi replica list}. */
   public void report() {
     for (FormerCopy copy : all()) {
       if (mayHoldUserData(Path.of(copy.name()))) {
-        pg.out().line(copy.statusLine());
+        // The data from before an upgrade has no writes of its own, and yet never expires.
+        boolean upgraded = Files.exists(Marker.KOI_UPGRADED.in(Path.of(copy.name())));
+        pg.out().line(upgraded ? "KOI_SET_ASIDE " + copy.name() : copy.statusLine());
       }
     }
     all().stream()

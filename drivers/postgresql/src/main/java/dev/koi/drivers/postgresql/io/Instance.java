@@ -13,6 +13,8 @@ import dev.koi.drivers.kit.policy.StallWatch;
 import dev.koi.drivers.postgresql.plan.Parameters;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -22,6 +24,13 @@ public record Instance(Invocation call, Output out) {
 
   public Parameters parameters() {
     return new Parameters(call);
+  }
+
+  /** The same with these variables, such as those of another version. */
+  Instance with(Map<String, String> variables) {
+    Map<String, String> environment = new HashMap<>(call.environment());
+    environment.putAll(variables);
+    return new Instance(new Invocation(call.action(), call.folder(), environment), out);
   }
 
   public Path data() {

@@ -93,6 +93,23 @@ public enum Marker {
   /** When the last of them ended, in milliseconds since boot. {@code demote} reads it too. */
   CHECKPOINTED,
 
+  /**
+   * The data directory of the version from which an upgrade leads here. The daemon reads it too.
+   */
+  PREDECESSOR,
+  /** From the preparation of that upgrade until that directory is set aside. */
+  UPGRADING,
+  /** The folder to which that preparation has copied Debian's configuration. */
+  COPIED_CONFIG,
+  /** The name of the first superuser of the database that is converted. */
+  SUPERUSER,
+  /** The empty database for a conversion is complete, and unused. */
+  INITIALIZED,
+  /** The converted data is complete, and has not been promoted. */
+  CONVERTED,
+  /** Of the old version: the data directory to which a conversion of this one has begun. */
+  CONVERTING,
+
   /** This and the following ones are in the data directory. koi has promoted this database. */
   KOI_PROMOTED,
   /** It was a primary when koi found it. */
@@ -113,6 +130,8 @@ public enum Marker {
   KOI_LOST_WRITES,
   /** It is set aside, and is a backup that never followed a master. */
   KOI_UNUSED,
+  /** It is set aside, and is the data from before an upgrade. */
+  KOI_UPGRADED,
   /** koi leaves it on a primary too, so that nobody starts a second one by accident. */
   STANDBY_SIGNAL("standby.signal");
 

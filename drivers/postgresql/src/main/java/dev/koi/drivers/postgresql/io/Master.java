@@ -98,6 +98,18 @@ public record Master(Instance pg, String host, String conninfo) {
     return require(sql().set("evict", false).set("lsn", Lsn.format(lsn)).run(script)).equals("t");
   }
 
+  /** During an upgrade, a node has another major version until it gets the master's revision. */
+  public void requireSameVersion() {
+    long theirs =
+        Text.number("the master's version", require(sql().run("SHOW server_version_num"))) / 10000;
+    long own = pg.programVersion();
+    if (theirs != own) {
+      throw new Failure(
+          "%s runs PostgreSQL %d, and this node has version %d. Its data is left as it is."
+              .formatted(name(), theirs, own));
+    }
+  }
+
   void dropSlot() {
     require(sql().runScript("master-drop-slot"));
   }

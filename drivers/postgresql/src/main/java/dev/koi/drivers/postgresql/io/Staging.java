@@ -119,7 +119,8 @@ public record Staging(Instance pg, String name) {
     new Server(pg).stopFast(Duration.ofMinutes(1));
     Path aside = new FormerDirectories(pg).newName();
     if (!Disk.isEmpty(pg.data())) {
-      pg.clear(Marker.KOI_EXPIRES, Marker.KOI_UNUSED); // somebody may have moved it back
+      // Somebody may have moved it back.
+      pg.clear(Marker.KOI_EXPIRES, Marker.KOI_UNUSED, Marker.KOI_UPGRADED);
       Disk.rename(pg.data(), aside);
       if (pg.has(Marker.REDUNDANT)) {
         Disk.write(Marker.KOI_EXPIRES.in(aside), "");

@@ -1,0 +1,41 @@
+package dev.koi.drivers.postgresql.io;
+
+import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.postgresql.facts.Postmaster;
+import java.util.List;
+
+/**
+ * Gives the planner its statistics after an upgrade. pg_upgrade carries most over from version 18
+ * on.
+ */
+public record Statistics(Instance pg) {
+
+  private static final int SAMPLE_SECONDS = 5;
+
+  /** Reads a few hundred rows of each table, while the clients wait. A failure delays nothing. */
+  public void sample() {
+    if (pg.dataVersion() < 18) {
+      Command.Result result =
+          analyze(" -c default_statistics_target=1").within(SAMPLE_SECONDS).run();
+      if (!result.ok()) {
+        pg.out().line("The first statistics are incomplete: " + Psql.cause(result));
+      }
+    }
+  }
+
+  public void complete() {
+    pg.out().progress("updating the statistics");
+    analyze("")
+        .addAll(pg.dataVersion() < 18 ? List.of() : List.of("--missing-stats-only"))
+        .run()
+        .orFail("Cannot update the statistics. Run `vacuumdb --all --analyze-only`.");
+  }
+
+  /** It waits for no standby, since there is none yet. */
+  private Command analyze(String options) {
+    Postmaster server = new Server(pg).lockFile();
+    return pg.tool("vacuumdb", "--all", "--analyze-only", "--quiet", "-w", "-p", server.port())
+        .add("-h", server.socket().isEmpty() ? "localhost" : server.socket())
+        .with("PGOPTIONS", Psql.writableOptions(pg) + " -c synchronous_commit=local" + options);
+  }
+}
