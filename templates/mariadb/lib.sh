@@ -88,18 +88,39 @@ END //
 DELIMITER ;"
 }
 
-# shut_primary_down FAST_SHUTDOWN [SQL]: a shutdown tells waiting clients that their commits succeeded, so it
-# begins only when none waits and no other can (SAFETY Q6). The session keeps its lock until it is ended.
+major_version() {
+  timeout 5 "$1" --no-defaults --version 2>/dev/null | sed -n 's/.* Ver \([0-9]*\.[0-9]*\)\..*/\1/p'
+}
+
+# Whether a package of another major version has replaced the program of the server `pid`. The new one is not
+# certain to recover what this one leaves in its logs, so the shutdown must be clean (SAFETY Q11).
+changes_version() {
+  [ ! "/proc/$pid/exe" -ef "$MARIADBD" ] &&
+    [ "$(major_version "/proc/$pid/exe")" != "$(major_version "$MARIADBD")" ]
+}
+
+# A clean shutdown writes all changed pages. This does most of that while clients go on, for up to 30 s.
+WRITE_PAGES="SET GLOBAL innodb_io_capacity_max = 1000000, GLOBAL innodb_io_capacity = 1000000,
+  GLOBAL innodb_max_dirty_pages_pct = 0, sql_mode = '', max_statement_time = 0, @attempts = 0;
+DELIMITER //
+WHILE (@attempts := @attempts + 1) <= 300 AND 1000 < (SELECT variable_value
+  FROM information_schema.global_status WHERE variable_name = 'INNODB_BUFFER_POOL_PAGES_DIRTY')
+DO DO SLEEP(0.1); END WHILE //
+DELIMITER ;"
+
+# shut_primary_down FAST_SHUTDOWN [SQL [SECONDS]]: a shutdown tells waiting clients that their commits
+# succeeded, so it begins only when none waits and no other can (SAFETY Q6). The session keeps its lock until
+# it is ended. The SQL comes first, and has so many more seconds.
 shut_primary_down() {
   read -r socket <"$STATE/socket" || return 1
   client=${MARIADBD%/*}/../bin/mariadb
   [ -x "$client" ] || client=mariadb
-  fast=$1 before=${2:-}
+  fast=$1 before=${2:-} seconds=$((15 + ${3:-0}))
   set -- "$client" --no-defaults --socket="$socket" --user="$(id -un)" --skip-ssl --skip-reconnect -NBne
   # Another server may have taken the socket.
   [ "$(timeout 5 "$@" 'SELECT @@datadir' 2>/dev/null)" -ef "$MARIADB_DATA" ] || return 1
   find_distant_sessions
-  timeout 15 "$@" "
+  timeout "$seconds" "$@" "
 $before
     SET lock_wait_timeout = 2, max_statement_time = 0; SET GLOBAL innodb_fast_shutdown = $fast;
     BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT;
@@ -119,7 +140,7 @@ is_applying() {
 shut_standby_down() {
   kill -TERM "$pid" 2>/dev/null || return 1
   if await_exit $(($1 < 5000 ? $1 : 5000)); then return 0; fi
-  if [ "${ALLOW_OTHER_ENGINES:-}" != true ] && is_applying; then return 1; fi
+  if [ "${ALLOW_OTHER_ENGINES:-}" != true ] && is_applying && ! changes_version; then return 1; fi
   await_exit $(($1 - 5000))
 }
 
@@ -133,6 +154,9 @@ stop_server() {
     find_server && kill -TERM "$pid" 2>/dev/null && await_exit $(($2 * 3 / 4)) || :
   elif [ ! -e "$MARIADB_DATA/koi_primary" ]; then
     shut_standby_down $(($2 * 3 / 4)) || :
+  elif [ "$1" = move ] && [ "$2" -ge 90000 ] && changes_version; then
+    shut_primary_down 1 "$WRITE_PAGES
+$AWAIT_STANDBYS" 30 && await_exit $(($2 - 60000)) || :
   elif [ "$1" = move ]; then
     # It starts again at once, so the next master need not wait until InnoDB has written its pages.
     shut_primary_down 2 "$AWAIT_STANDBYS" && await_exit $(($2 / 2 < 5000 ? $2 / 2 : 5000)) || :

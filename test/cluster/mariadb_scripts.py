@@ -16,7 +16,9 @@ from harness.machines import ROOT, demo
 from harness.mariadb_client import Connection, application, server_program
 
 TEMPLATE = ROOT / "templates/mariadb"
-ACTIONS = "start promote position follow sync reload validate reinit prune backup list-backups restore copy"
+ACTIONS = """
+start promote position follow sync reload validate reinit prune backup list-backups restore copy upgrade
+"""
 PATIENCE = 180
 SERVER = server_program()
 SMALL = """\

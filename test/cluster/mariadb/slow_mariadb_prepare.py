@@ -42,8 +42,8 @@ class PrepareTest(ScriptsCase):
         b.sql("STOP SLAVE SQL_THREAD")
         a.insert(2)
         self.assertIn("replication is stopped", self.prepare(93))
-        expected = ["KOI_READABLE", str(applied), str(applied + 1)]
-        self.assertEqual(expected, b.run("./position", KOI_POSITION="final").split())
+        expected = rf"^KOI_READABLE {applied}\nKOI_VERSION \d+\.\d+\n{applied + 1}$"
+        self.assertRegex(b.run("./position", KOI_POSITION="final"), expected)
 
     def test_drill_learns_of_a_dump_on_a_standby(self):
         a, b = self.a, self.b

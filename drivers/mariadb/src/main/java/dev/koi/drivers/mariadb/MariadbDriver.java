@@ -19,6 +19,7 @@ import dev.koi.drivers.mariadb.action.ReportPosition;
 import dev.koi.drivers.mariadb.action.Restore;
 import dev.koi.drivers.mariadb.action.Start;
 import dev.koi.drivers.mariadb.action.Sync;
+import dev.koi.drivers.mariadb.action.Upgrade;
 import dev.koi.drivers.mariadb.io.FormerDirectories;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.KeptConnection;
@@ -75,6 +76,7 @@ public final class MariadbDriver implements Driver {
       case "backup" -> new Backup(db).take();
       case "list-backups" -> new Backup(db).list();
       case "restore" -> new Restore(db).run();
+      case "upgrade" -> new Upgrade(db).run();
       case "probe" -> new Probe(db).run();
       case "copy" -> new Copy(db).run();
       default -> throw new Failure("The MariaDB driver has no action " + call.action() + ".");

@@ -48,9 +48,10 @@ public record Backup(Instance db) {
     if (Files.exists(folder)) {
       throw new Failure("The backup " + label + " exists already.");
     }
-    Disk.makeFolder(folder);
     BackupTool tool = new BackupTool(db);
-    Command.Result result = tool.backup(folder).run();
+    Command backup = tool.backup(folder);
+    Disk.makeFolder(folder);
+    Command.Result result = backup.run();
     if (!result.ok()) {
       Disk.deleteTree(folder);
       throw new Failure("The backup failed: " + BackupTool.cause(Text.lines(result.errors())));

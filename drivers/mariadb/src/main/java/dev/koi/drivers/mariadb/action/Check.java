@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** Refuses an installation, data or settings that the template cannot use. It changes nothing. */
 public record Check(Instance db) {
@@ -59,30 +60,14 @@ public record Check(Instance db) {
 
   /** Has the server itself judge the settings. */
   public void settings() {
-    Configuration configuration = new Configuration(db);
-    ServerOptions options = configuration.options();
+    ServerOptions options = new Configuration(db).options();
     if (db.call().changes("TLS_CA", "settings.file_key_management_filename")
         && !db.call().catchesUp()) {
       SettingsRules.standbyObstacles(options, db.call()).forEach(Check::refuse);
     }
-    Path folder = Disk.makeUniqueFolder(Path.of(db.call().get("TMPDIR", "/tmp")), "koi-mariadb-");
-    try {
-      Path file = folder.resolve("my.cnf");
-      configuration.write(file, options);
-      Command.Result result = configuration.describe(file);
-      List<String> objections =
-          SettingsRules.objections(result.errors(), SettingsRules.settings(db.call()));
-      if (!result.ok() || !objections.isEmpty()) {
-        refuse(
-            "MariaDB refuses the settings: "
-                + (objections.isEmpty() ? result.errors() : String.join("; ", objections)));
-      }
-      String pool = "innodb_buffer_pool_size";
-      long bytes = Text.number(pool, ServerOptions.parseHelp(result.out()).get(pool));
-      Processes.memory().objection(pool, bytes).ifPresent(why -> refuse(why));
-    } finally {
-      Disk.deleteTree(folder);
-    }
+    String pool = "innodb_buffer_pool_size";
+    long bytes = Text.number(pool, judged(options, true).get(pool));
+    Processes.memory().objection(pool, bytes).ifPresent(why -> refuse(why));
     if (Repository.isConfigured(db) && db.call().changes("BACKUP_FOLDER")) {
       Path backups = new Repository(db).folder();
       if (!Files.isWritable(backups) || backups.startsWith(db.data())) {
@@ -96,6 +81,32 @@ public record Check(Instance db) {
       if (db.call().has(variable) && !Disk.read(file).contains("-----BEGIN ")) {
         refuse(variable.toLowerCase(Locale.ROOT) + ": " + file + " is missing, or is no PEM file.");
       }
+    }
+  }
+
+  /**
+   * Returns the variables with which the installed server would start.
+   *
+   * @param isStrict also a warning about one of the service's settings refuses them
+   */
+  ServerOptions judged(ServerOptions options, boolean isStrict) {
+    Configuration configuration = new Configuration(db);
+    Path folder = Disk.makeUniqueFolder(Path.of(db.call().get("TMPDIR", "/tmp")), "koi-mariadb-");
+    try {
+      Path file = folder.resolve("my.cnf");
+      configuration.write(file, options);
+      Command.Result result = configuration.describe(file);
+      ServerOptions own =
+          isStrict ? SettingsRules.settings(db.call()) : new ServerOptions(Map.of());
+      List<String> objections = SettingsRules.objections(result.errors(), own);
+      if (!result.ok() || !objections.isEmpty()) {
+        refuse(
+            "MariaDB refuses the settings: "
+                + (objections.isEmpty() ? result.errors() : String.join("; ", objections)));
+      }
+      return ServerOptions.parseHelp(result.out());
+    } finally {
+      Disk.deleteTree(folder);
     }
   }
 

@@ -8,6 +8,7 @@ import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.Link;
 import dev.koi.drivers.mariadb.facts.LocalData;
 import dev.koi.drivers.mariadb.facts.MasterFacts;
+import dev.koi.drivers.mariadb.facts.Version;
 import dev.koi.drivers.mariadb.io.Cloner;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.DataDirectory;
@@ -17,6 +18,7 @@ import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.Marker;
 import dev.koi.drivers.mariadb.io.Master;
 import dev.koi.drivers.mariadb.io.OwnLogin;
+import dev.koi.drivers.mariadb.io.Programs;
 import dev.koi.drivers.mariadb.io.Replication;
 import dev.koi.drivers.mariadb.io.Server;
 import dev.koi.drivers.mariadb.io.Starter;
@@ -56,6 +58,7 @@ public final class Follow {
       server.stop();
       data.finishInstalling();
     }
+    matchVersion();
     RejoinPlan plan = plan();
     if (plan.step() == RejoinPlan.Step.RECOVER) {
       plan = recover(plan);
@@ -82,6 +85,28 @@ public final class Follow {
           "The master purged its binary log during the copy. Raise binlog_expire_logs_seconds.");
     }
     new FormerDirectories(db).applyLimit();
+  }
+
+  /** MariaDB cannot replicate or copy from a newer major version. SAFETY Q11. */
+  private void matchVersion() {
+    Version theirs = master.version(10);
+    Version running = server.currentVersion();
+    if (!running.isOlderThan(theirs)) {
+      return; // whatever is installed meanwhile
+    }
+    if (server.isReady()) {
+      try (Connection session = server.connect()) {
+        new Replication(db, session).endReceiver();
+      }
+    }
+    Version installed = new Programs(db).server();
+    if (installed.isOlderThan(theirs)) {
+      throw new Failure(
+          "MariaDB %s cannot follow a master of version %s. Install %s on %s."
+              .formatted(installed, theirs, theirs, db.call().node()));
+    }
+    db.out().line("Restarting MariaDB, because the master has version " + theirs);
+    server.stop();
   }
 
   private RejoinPlan plan() {
@@ -188,6 +213,7 @@ public final class Follow {
       for (int attempt = 0; ; attempt++) {
         replication.applyRelayLog(db.data());
         MasterFacts facts = master.facts();
+        db.note(Marker.SOURCE_ID, facts.serverId());
         replication.attach(master.host(), facts.namesThisNode());
         if (catchUp(replication, facts.state())) {
           db.clear(Marker.KOI_BEHIND);

@@ -3,12 +3,15 @@ package dev.koi.drivers.mariadb.action;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.contract.Readiness;
+import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.ReplayWatch;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.Link;
+import dev.koi.drivers.mariadb.facts.Version;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.DataDirectory;
 import dev.koi.drivers.mariadb.io.Instance;
+import dev.koi.drivers.mariadb.io.Marker;
 import dev.koi.drivers.mariadb.io.Master;
 import dev.koi.drivers.mariadb.io.Replication;
 import dev.koi.drivers.mariadb.io.ScheduledEvents;
@@ -70,15 +73,45 @@ public record Prepare(Instance db) {
   private GtidState checkAgainstMaster(Link link, Connection session) {
     GtidState committed;
     List<String> plugins;
+    boolean isNewer;
     try (Connection master = new Master(db, link.host()).connect(MASTER_SECONDS)) {
       plugins = names(master, PLUGINS);
+      isNewer = Server.version(master).isOlderThan(Server.version(session));
       committed = Server.applied(master);
     } catch (Failure e) {
       db.out().line(e.text());
       return GtidState.parse(session.row("SHOW SLAVE STATUS").text("Gtid_IO_Pos"));
     }
     requireLoginPlugins(session, plugins);
+    if (isNewer) {
+      requireUpgradedStandbys(Server.version(session));
+    }
     return committed;
+  }
+
+  /** The master must go last, because no node can follow a newer version. SAFETY Q11. */
+  private void requireUpgradedStandbys(Version own) {
+    for (String peer : Text.words(db.read(Marker.OTHER_STANDBYS))) {
+      String node = Text.before(peer, "=");
+      Optional<Version> theirs = versionAt(Text.after(peer, "="));
+      if (theirs.isPresent() && theirs.get().isOlderThan(own)) {
+        throw new Failure(
+            "It has MariaDB %s, which %s cannot follow with %s. Upgrade %s first."
+                .formatted(own, node, theirs.get(), node));
+      }
+    }
+  }
+
+  /** A standby that does not answer at any of its addresses follows nobody now. */
+  private Optional<Version> versionAt(String addresses) {
+    for (String address : Text.words(addresses.replace(',', ' '))) {
+      try {
+        return Optional.of(new Master(db, address).version(1));
+      } catch (Failure e) {
+        db.out().line(e.text());
+      }
+    }
+    return Optional.empty();
   }
 
   /** Accounts are replicated, but the plugins that they log in with are not. */

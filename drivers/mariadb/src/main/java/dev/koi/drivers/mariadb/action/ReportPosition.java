@@ -3,6 +3,7 @@ package dev.koi.drivers.mariadb.action;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.mariadb.facts.GtidState;
+import dev.koi.drivers.mariadb.facts.Version;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.DataDirectory;
 import dev.koi.drivers.mariadb.io.History;
@@ -10,6 +11,7 @@ import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.KeptConnection;
 import dev.koi.drivers.mariadb.io.Marker;
 import dev.koi.drivers.mariadb.io.OwnLogin;
+import dev.koi.drivers.mariadb.io.Programs;
 import dev.koi.drivers.mariadb.io.Replication;
 import dev.koi.drivers.mariadb.io.Server;
 import dev.koi.drivers.mariadb.io.UnflushedLog;
@@ -81,9 +83,23 @@ public record ReportPosition(Instance db, KeptConnection local) {
     if (isFinal && server.isReady() && !server.isPrimary()) {
       reportBacklog(server, state);
     }
+    if (isFinal) {
+      reportVersion(server);
+    }
     // A former master outranks its outdated standbys, also if it has begun an empty log.
     long least = db.has(Marker.KOI_HANDED_BACK) ? GtidState.EMPTY.position() + 1 : 0;
     db.out().line(String.valueOf(Math.max(least, state.position())));
+  }
+
+  /** It only guides the choice of a master, so a program that cannot run withholds no position. */
+  private void reportVersion(Server server) {
+    try {
+      Version version =
+          server.isReady() ? local.ask(server, Server::version) : new Programs(db).server();
+      db.out().line("KOI_VERSION " + version);
+    } catch (Failure e) {
+      db.out().line(e.text());
+    }
   }
 
   /** A backlog that is applied at once must not decide between two standbys. */

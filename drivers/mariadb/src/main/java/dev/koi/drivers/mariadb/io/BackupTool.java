@@ -19,7 +19,10 @@ public record BackupTool(Instance db) {
 
   /** The command that copies the running server. */
   public Command backup(Path folder) {
-    new Server(db).connect().close(); // the tool would lock whichever server has the socket
+    // This also fails if another server has the socket, which the tool would lock.
+    try (Connection session = new Server(db).connect()) {
+      new Programs(db).requireTool("mariadb-backup", Server.version(session));
+    }
     return db.tool(
         "mariadb-backup",
         "--defaults-file=" + new Configuration(db).file(),

@@ -52,6 +52,10 @@ public enum Marker {
   PROBED,
   /** A hard link to the index of the relay log that the driver has begun. */
   RELAY_INDEX,
+  /** The server id of the source whose version a standby has compared with its own. */
+  SOURCE_ID,
+  /** On a standby that is newer than the master: the other standbys, as in {@code KOI_PEERS}. */
+  OTHER_STANDBYS,
   /** The binary log in which the server crashed, until its XA transactions are recovered. */
   CRASHED_IN,
   /** This and the following ones move with the data. It has been master, or has followed one. */
@@ -81,6 +85,8 @@ public enum Marker {
   KOI_HANDED_BACK,
   /** It was a standby when the service was handed back, and the master went on without it. */
   KOI_OUTDATED,
+  /** Its {@code DataVersion}, once a newer server than that of its system tables has opened it. */
+  KOI_VERSION,
   /** The id of the restore that made it. */
   KOI_RESTORED,
   /** It is about to be set aside, or was: the transactions that the master lacks, for people. */

@@ -6,6 +6,7 @@ import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.Link;
 import dev.koi.drivers.mariadb.facts.MasterFacts;
 import dev.koi.drivers.mariadb.facts.Row;
+import dev.koi.drivers.mariadb.facts.Version;
 import dev.koi.drivers.mariadb.plan.HistoryRules;
 import dev.koi.drivers.mariadb.plan.Identities;
 import dev.koi.drivers.mariadb.plan.Sql;
@@ -43,6 +44,12 @@ public record Master(Instance db, String host) {
           HistoryRules.committed(GtidState.parse(row.text("written")), replicated, true),
           replicated,
           namesThisNode(session, 10));
+    }
+  }
+
+  public Version version(int seconds) {
+    try (Connection session = connect(seconds)) {
+      return Server.version(session);
     }
   }
 

@@ -22,6 +22,8 @@ public final class PrivateServer implements AutoCloseable {
    * @param folder takes its own files, and is short enough for a socket
    */
   public PrivateServer(Instance db, List<String> lines, Path data, Path folder) {
+    DataUpgrade upgrade = new DataUpgrade(db, data);
+    upgrade.admitServer();
     socket = folder.resolve("private.sock");
     Path pidFile = folder.resolve("private.pid");
     Path init = folder.resolve("private.sql");
@@ -50,7 +52,11 @@ public final class PrivateServer implements AutoCloseable {
     Disk.delete(pidFile);
     Starter starter = new Starter(db);
     Path log = folder.resolve("server.log");
-    process = starter.spawn(file, data, List.of("--skip-log-error"), log);
+    List<String> arguments = new ArrayList<>(List.of("--skip-log-error"));
+    if (upgrade.isDue()) {
+      arguments.addAll(DataUpgrade.SERVER_OPTIONS);
+    }
+    process = starter.spawn(file, data, arguments, log);
     starter.await(process.pid(), () -> Disk.hasContent(pidFile), log);
   }
 
@@ -67,6 +73,10 @@ public final class PrivateServer implements AutoCloseable {
 
   public Path socket() {
     return socket;
+  }
+
+  long pid() {
+    return process.pid();
   }
 
   public Connection connect() {

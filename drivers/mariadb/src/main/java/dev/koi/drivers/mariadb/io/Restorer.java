@@ -65,10 +65,11 @@ public record Restorer(Instance db, RestorePlan plan) {
         .run()
         .orFail("Cannot copy " + backup);
     Disk.delete(data.resolve("koi_record"));
+    List<String> lines = sideOptions(db, work);
+    upgrade(lines, data, work);
     Logs logs = new Logs(data);
     Result result = new LogSelection(db, plan, data).writeRelayLog();
     logs.repairRelayLog();
-    List<String> lines = sideOptions(db, work);
     try (PrivateServer server = new PrivateServer(db, lines, data, work);
         Connection session = server.connect()) {
       session.run("SET GLOBAL gtid_slave_pos = " + Sql.text(plan.backup().state().tips().text()));
@@ -77,6 +78,18 @@ public record Restorer(Instance db, RestorePlan plan) {
     }
     logs.deleteRelayLog();
     return result;
+  }
+
+  /** A backup of an older major version is upgraded first, since later logs may need that. */
+  private void upgrade(List<String> lines, Path data, Path work) {
+    DataUpgrade upgrade = new DataUpgrade(db, data);
+    upgrade.admitServer();
+    if (upgrade.isDue()) {
+      try (PrivateServer server = new PrivateServer(db, lines, data, work)) {
+        upgrade.run(server.socket(), server.pid(), work);
+      }
+      upgrade.finish();
+    }
   }
 
   /** For a server beside the service's own, whose memory and files it must leave alone. */

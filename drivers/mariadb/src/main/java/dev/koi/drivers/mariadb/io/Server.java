@@ -7,6 +7,7 @@ import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.Row;
+import dev.koi.drivers.mariadb.facts.Version;
 import dev.koi.drivers.mariadb.plan.HistoryRules;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -97,6 +98,26 @@ public record Server(Instance db) {
     }
     session.run("SET SESSION sql_log_bin = 1");
     return session;
+  }
+
+  /** That of the running server, or else that of the one which would start. */
+  public Version currentVersion() {
+    if (!isReady()) {
+      return new Programs(db).server();
+    }
+    try (Connection session = connect()) {
+      return version(session);
+    }
+  }
+
+  /** An option can falsify {@code @@version}, but not the version of the built-in InnoDB. */
+  public static Version version(Connection session) {
+    return Version.parse(
+        session
+            .row(
+                "SELECT plugin_version AS version FROM information_schema.plugins"
+                    + " WHERE plugin_name = 'InnoDB'")
+            .text("version"));
   }
 
   /** All that it has committed. */

@@ -66,6 +66,13 @@ public record Starter(Instance db) {
       }
       new History(db).watch(session);
     }
+    DataUpgrade upgrade = new DataUpgrade(db, db.data());
+    if (upgrade.isDue()) {
+      upgrade.run(Path.of(db.read(Marker.SOCKET)), pid, db.state());
+      server.stop(); // It has read the old system tables, and has no port.
+      upgrade.finish();
+      start(List.of());
+    }
     db.clear(Marker.WAITING);
   }
 
@@ -123,6 +130,8 @@ public record Starter(Instance db) {
     new History(db).check();
     Configuration configuration = new Configuration(db);
     ServerOptions options = configuration.options();
+    DataUpgrade upgrade = new DataUpgrade(db, db.data());
+    upgrade.admitServer();
     configuration.write(configuration.file(), options);
     configuration.noteSettings(Marker.SETTINGS_STARTED);
     configuration.noteSettings(Marker.SETTINGS_APPLIED);
@@ -131,7 +140,7 @@ public record Starter(Instance db) {
     db.note(Marker.SOCKET, configuration.socket(options));
     db.clear(Marker.PENDING, Marker.SURVEY, Marker.ASSIGNMENT, Marker.UNPROTECTED);
     db.clear(Marker.PROMOTION, Marker.ARCHIVE_ERROR, Marker.LAST_BACKUP, Marker.RAISED_LIMIT);
-    db.clear(Marker.PROBED, Marker.RELAY_INDEX);
+    db.clear(Marker.PROBED, Marker.RELAY_INDEX, Marker.SOURCE_ID);
     db.conditions().clearAll();
 
     List<String> statements = ownLogin();
@@ -155,6 +164,9 @@ public record Starter(Instance db) {
     }
     db.clear(Marker.KOI_PRIMARY);
     List<String> arguments = new ArrayList<>(more);
+    if (upgrade.isDue()) {
+      arguments.addAll(DataUpgrade.SERVER_OPTIONS);
+    }
     arguments.add("--skip-log-error");
     arguments.add("--server-id=" + Identities.RECOVERY_ID);
     Disk.write(db.file(Marker.STARTING), "");

@@ -40,6 +40,7 @@ record SourceCheck(Instance db, Connection session) {
     }
     try (master) {
       comparePlugins(master);
+      new VersionCheck(db, session).compareWithMaster(master);
       if (!Server.applied(master).includes(applied)) {
         report(
             "MARIADB_OWN_WRITES",

@@ -43,6 +43,9 @@ final class StandbyCheck {
     }
     Replication replication = new Replication(db, session);
     Optional<Link> link = replication.link();
+    if (link.isPresent() && new VersionCheck(db, session).endsReceiverOfNewerSource(link.get())) {
+      return Status.notFollowing(db, "its source has a newer version");
+    }
     if (link.isPresent() && !link.get().isApplying() && !link.get().applierError().isEmpty()) {
       db.out()
           .finding(

@@ -7,6 +7,7 @@ import dev.koi.drivers.kit.policy.DiskLevel;
 import dev.koi.drivers.mariadb.io.ArchivedLogs;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.DataDirectory;
+import dev.koi.drivers.mariadb.io.DataUpgrade;
 import dev.koi.drivers.mariadb.io.FormerDirectories;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.KeptConnection;
@@ -51,9 +52,13 @@ public final class Status {
     if (!server.isReady()) {
       return notFollowing(db, "starting");
     }
+    if (new DataUpgrade(db, db.data()).isDue()) {
+      return notFollowing(db, "its tables are not upgraded yet");
+    }
     new CertificateCheck(db).run();
     String pending = db.read(Marker.PENDING);
-    if (server.runsReplacedProgram()) {
+    if (server.runsReplacedProgram()
+        && !local.ask(server, session -> new VersionCheck(db, session).reportReplacedProgram())) {
       pending += (pending.isEmpty() ? "" : "; ") + "its program was replaced";
     }
     if (db.call().featureLevel() >= 5
