@@ -602,7 +602,11 @@ public final class ReplicaRunner {
     answeredWiped = unused ? data.record().lost() : data.record().isWipedAt(position);
     FinalAnswer next =
         new FinalAnswer(
-            vacancy, position, position == null ? data.reached() : null, result.backlog());
+            vacancy,
+            position,
+            position == null ? data.reached() : null,
+            result.backlog(),
+            result.version());
     boolean known =
         answer != null
             && answer.vacancy().equals(vacancy)

@@ -78,6 +78,18 @@ final class ScriptSlot {
           : Objects.requireNonNullElse(readable.lagBehind(position), Long.MAX_VALUE);
     }
 
+    /** The major version that the call names, as 1000 × major + minor; else 0. */
+    int version() {
+      for (String line : lines) {
+        String text = ScriptLines.text("KOI_VERSION", line);
+        if (text != null && text.matches("\\d{1,3}(\\.\\d{1,3})?")) {
+          String[] numbers = (text + ".0").split("\\.", -1);
+          return 1000 * Integer.parseInt(numbers[0]) + Integer.parseInt(numbers[1]);
+        }
+      }
+      return 0;
+    }
+
     /** Whether a master's monitoring call says that the standbys may lack acknowledged writes. */
     boolean saysUnprotected() {
       return lines.stream().anyMatch(line -> line.strip().equals("KOI_UNPROTECTED"));

@@ -79,9 +79,20 @@ public record ReplicaReport(
    *     if it has lost data since. It proves nothing, and only guides {@code --accept-data-loss}
    * @param backlog how much of its data it must still apply before it can serve. It only breaks
    *     ties
+   * @param version of a service whose replicas cannot follow a newer master, as 1000 × major +
+   *     minor; 0 if it does not say
    */
   public record FinalAnswer(
-      Epoch vacancy, @Nullable Position position, @Nullable Position reached, long backlog) {
+      Epoch vacancy,
+      @Nullable Position position,
+      @Nullable Position reached,
+      long backlog,
+      int version) {
+
+    public FinalAnswer(
+        Epoch vacancy, @Nullable Position position, @Nullable Position reached, long backlog) {
+      this(vacancy, position, reached, backlog, 0);
+    }
 
     public FinalAnswer(Epoch vacancy, @Nullable Position position, @Nullable Position reached) {
       this(vacancy, position, reached, 0);

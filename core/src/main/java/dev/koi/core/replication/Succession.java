@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -158,7 +159,9 @@ public record Succession(
     Replica best =
         best(
             node -> survey.asCandidate(node) instanceof Condition.Usable,
-            Comparator.comparing(this::isNearby).thenComparing(byPosition()));
+            Comparator.comparing(this::isNearby)
+                .thenComparing(this::olderStandbys, Comparator.reverseOrder())
+                .thenComparing(byPosition()));
     if (best != null) {
       return new Grant(best, Objects.requireNonNull(answer(best)), false);
     }
@@ -225,6 +228,19 @@ public record Succession(
     return Comparator.comparing((Replica node) -> Objects.requireNonNull(answer(node)))
         .thenComparing(this::isNearby)
         .thenComparing(node -> finalAnswer(node).backlog(), Comparator.reverseOrder());
+  }
+
+  /**
+   * How many standbys could not follow this node, because of their version (SAFETY Q11). The last
+   * master does not count, or it would be preferred however often it fails.
+   */
+  private long olderStandbys(Replica node) {
+    ReplicaSet set = survey.set();
+    return heard.reports().entrySet().stream()
+        .filter(other -> set == null || !other.getKey().equals(set.master()))
+        .flatMap(other -> Stream.ofNullable(other.getValue().answer()))
+        .filter(other -> other.version() > 0 && other.version() < finalAnswer(node).version())
+        .count();
   }
 
   private ReplicaReport.FinalAnswer finalAnswer(Replica node) {

@@ -36,6 +36,15 @@ class ReplicaRunnerTest extends ReplicaFixture {
   }
 
   @Test
+  void aFinalAnswerNamesTheVersion() {
+    vacant(1);
+    exit(0, "KOI_VERSION 11.8", "7");
+
+    assertThat(report().answer())
+        .isEqualTo(new ReplicaReport.FinalAnswer(new Epoch(1), Position.of(7), null, 0, 11_008));
+  }
+
+  @Test
   void aFinalAnswerSaysHowMuchIsLeftToApply() {
     vacant(1);
     exit(0, "KOI_READABLE 2 100", "2 120");

@@ -22,8 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Node a was master of epoch 2, which began at position 10; each write is on one standby. An answer
  * is {@code b=20}, {@code b=?} while it is pending, or {@code b=!20} if {@code position} failed on
  * a node that had reached 20. {@code @1} is another lineage than 2, and {@code -} before the name
- * means that the node is not ready. {@code ~9} is a backlog. {@code *} marks a replica that reports
- * lost data. The other members are silent.
+ * means that the node is not ready. {@code ~9} is a backlog, and {@code v2} a version. {@code *}
+ * marks a replica that reports lost data. The other members are silent.
  */
 class SuccessionTest {
 
@@ -40,6 +40,11 @@ class SuccessionTest {
           b=30~9 c=30   | 0    | c at 30
           b=30~2 c=30~9 | 0    | b at 30
           b=30~9 c=29   | 0    | b at 30
+          b=30v2 c=30v1 | 0    | c at 30
+          b=30v2 c=29v1 | 0    | b at 30
+          b=30v2 c=30   | 0    | b at 30
+          a=31v2 b=30v1 c=30v1 | 0 | b at 30
+          b=30v2 c=30v2 a=30v1 | 0 | b at 30
           a=? b=20 c=30 | 499  | waits for [a]
           a=? b=20 c=30 | 500  | c at 30
           a=30          | 500  | a at 30
@@ -178,13 +183,15 @@ class SuccessionTest {
   private static ReplicaReport report(String text) {
     String[] parts = text.split("@", 2);
     Epoch lineage = parts.length == 2 ? new Epoch(Long.parseLong(parts[1])) : VACANCY;
-    String[] backlog = (parts[0] + "~0").split("~", -1);
+    String[] version = (parts[0] + "v0").split("v", -1);
+    String[] backlog = (version[0] + "~0").split("~", -1);
     String digits = backlog[0].replaceAll("\\D", "");
     Position position = digits.isEmpty() ? null : Position.parse(digits);
     FinalAnswer answer =
         text.startsWith("!")
             ? new FinalAnswer(VACANCY, null, position)
-            : new FinalAnswer(VACANCY, position, null, Long.parseLong(backlog[1]));
+            : new FinalAnswer(
+                VACANCY, position, null, Long.parseLong(backlog[1]), Integer.parseInt(version[1]));
     var policy = new ReplicationPolicy(1, false, true);
     return new ReplicaReport(
         policy,

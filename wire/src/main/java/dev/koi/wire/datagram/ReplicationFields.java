@@ -146,7 +146,8 @@ public final class ReplicationFields {
       var given =
           ReplicationProto.ReplicaReport.FinalAnswer.newBuilder()
               .setVacancy(answer.vacancy().number())
-              .setBacklog(answer.backlog());
+              .setBacklog(answer.backlog())
+              .setVersion(answer.version());
       if (answer.reached() != null) {
         given.setReached(position(answer.reached()));
       }
@@ -179,7 +180,8 @@ public final class ReplicationFields {
                 new Epoch(answer.getVacancy()),
                 answer.hasPosition() ? position(answer.getPosition()) : null,
                 answer.hasReached() ? position(answer.getReached()) : null,
-                answer.getBacklog())
+                answer.getBacklog(),
+                answer.getVersion())
             : null,
         p.hasLag() ? Long.valueOf(p.getLag()) : null,
         p.hasLagSeconds() ? Long.valueOf(p.getLagSeconds()) : null,

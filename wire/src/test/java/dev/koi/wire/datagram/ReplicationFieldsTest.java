@@ -37,7 +37,7 @@ class ReplicationFieldsTest {
               Position.of(3, Long.MAX_VALUE),
               true,
               new ReplicaReport.Applied(4, Position.ZERO),
-              new ReplicaReport.FinalAnswer(Epoch.NONE, Position.ZERO, null, 7));
+              new ReplicaReport.FinalAnswer(Epoch.NONE, Position.ZERO, null, 7, 11_008));
       assertThat(ReplicationFields.report(ReplicationFields.report(full))).isEqualTo(full);
     }
   }
