@@ -1,13 +1,17 @@
 package dev.koi.sim;
 
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
+import dev.koi.core.rollout.NodeUpgrade;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.TakenAddress;
 import dev.koi.core.rollout.Target;
+import dev.koi.core.rollout.Upgrade;
+import dev.koi.core.rollout.UpgradeOffer;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
 import dev.koi.sim.SimDefinition.Files;
@@ -46,6 +50,9 @@ final class SimCopy {
 
   /** Whether every revision fails its check on this machine. */
   boolean refuses;
+
+  /** The major version of the replicated service's data. */
+  String version = "1";
 
   /** The addresses that its checks find in use. */
   List<TakenAddress> taken = List.of();
@@ -100,6 +107,10 @@ final class SimCopy {
       public void install(
           long ticket, Target target, Bundle bundle, boolean settings, List<GroupChange> groups) {
         groups.forEach(change -> order.changes(node, daemon, target, change));
+        Operation operation = target.operation();
+        if (operation != null && NodeUpgrade.isOne(operation)) { // its script has succeeded
+          version = Objects.requireNonNull(operation.upgrade()).to();
+        }
         submit(daemon, ticket, () -> write(target, open(bundle), settings, groups));
       }
 
@@ -181,7 +192,10 @@ final class SimCopy {
     if (operation != null) {
       ServiceChange change = ofFirstService(Objects.requireNonNull(operation.step()));
       GroupChange one = new GroupChange(Objects.requireNonNull(operation.group()), List.of(change));
-      NodePlan plan = NodePlan.of(0, node.isRunner() ? List.of(one) : List.of());
+      NodePlan plan =
+          node.isRunner() && NodeUpgrade.isOne(operation)
+              ? upgradePlan(operation, one)
+              : NodePlan.of(0, node.isRunner() ? List.of(one) : List.of());
       return new DefinitionCopy.Planned(plan, List.of(), null);
     }
     List<GroupChange> groups = changes(wanted);
@@ -207,6 +221,22 @@ final class SimCopy {
     return kind == null || !node.isRunner()
         ? List.of()
         : List.of(new GroupChange(GroupName.DEFAULT, List.of(ofFirstService(kind))));
+  }
+
+  private NodePlan upgradePlan(Operation operation, GroupChange step) {
+    var offer =
+        new UpgradeOffer(
+            new NodeName(node.name()),
+            step.group(),
+            step.services().getFirst().service(),
+            Upgrade.Way.NODE_BY_NODE,
+            version,
+            List.of(),
+            null,
+            null);
+    List<GroupChange> steps = NodeUpgrade.isReached(operation, offer) ? List.of() : List.of(step);
+    return new NodePlan(
+        0, NodePlan.Reload.NONE, List.of(), steps, List.of(), List.of(), List.of(), offer);
   }
 
   private static boolean hasFlaw(SimDefinition wanted, List<GroupChange> groups, Flaw flaw) {

@@ -219,8 +219,10 @@ final class GroupRollout {
     return Objects.requireNonNull(node.plan().change(group));
   }
 
+  /** A node that a reboot has upgraded must pass its check before the next one, like any other. */
   private boolean hasChanged(RolloutTurn.Node node) {
-    return node.progress().changed().contains(group);
+    return node.progress().changed().contains(group)
+        || NodeUpgrade.isReached(turn.target.operation(), node.plan().upgrade());
   }
 
   private boolean isDone(RolloutTurn.Node node) {

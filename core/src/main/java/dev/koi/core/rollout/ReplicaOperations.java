@@ -139,9 +139,18 @@ public final class ReplicaOperations {
                   : on(node);
       case BACKUP -> master == null ? new Refused(noMaster) : on(master);
       case RESTORE -> restore(master);
-      case UPGRADE -> UpgradeAdmission.resolve(asked, at, group, master, heard);
+      case UPGRADE -> upgrade(master);
       case PRUNE, RESTART, RELOAD, HAND_BACK, DRILL -> on(node);
     };
+  }
+
+  private Outcome upgrade(@Nullable NodeName master) {
+    Outcome outcome = UpgradeAdmission.resolve(asked, at, group, master, heard);
+    String refusal =
+        outcome instanceof Accepted && NodeUpgrade.isOne(asked)
+            ? NodeUpgrade.refusal(at, group, heard)
+            : null;
+    return refusal == null ? outcome : new Refused(refusal);
   }
 
   /** The master can archive its latest writes first, and nothing moves. */
@@ -216,6 +225,9 @@ public final class ReplicaOperations {
               + " finish, run `koi service hand-back %s --group %s`")
           .formatted(operation.service(), operation.group());
     }
+    if (operation != null && NodeUpgrade.isOne(operation)) {
+      return NodeUpgrade.resultOfStopping(operation);
+    }
     Operation.Restore restore = operation == null ? null : operation.restore();
     if (operation == null || restore == null) {
       return "";
@@ -263,7 +275,13 @@ public final class ReplicaOperations {
                   "service %s is stopped, leaves koi, and no longer fails over from %s"
                       .formatted(operation.service(), node))
               : List.of();
-      case RESTART, RELOAD, BACKUP, DRILL, UPGRADE -> List.of();
+      case UPGRADE ->
+          NodeUpgrade.isOne(operation) && node.equals(operation.node())
+              ? List.of(
+                  "after the master of %s has moved, only a backup leads back to the old version"
+                      .formatted(group))
+              : List.of();
+      case RESTART, RELOAD, BACKUP, DRILL -> List.of();
     };
   }
 }

@@ -126,7 +126,9 @@ final class RolloutRecord {
                   : "it runs an older koi";
       for (GroupReport group : report.groups()) {
         if ((operation.group() == null || operation.group().equals(group.group()))
-            && group.services().stream().anyMatch(s -> s.name().equals(operation.service()))) {
+            && (operation.service() == null
+                ? group.replica() != null
+                : group.services().stream().anyMatch(s -> s.name().equals(operation.service())))) {
           String action = operation.verb().word() + " " + operation.subject();
           steps.merge(
               new Key(name, group.group(), false),

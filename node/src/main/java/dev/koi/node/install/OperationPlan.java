@@ -4,6 +4,7 @@ import dev.koi.core.message.DefinitionDrift;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
+import dev.koi.core.rollout.NodeUpgrade;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.Target;
@@ -100,7 +101,7 @@ final class OperationPlan {
       errors.add(
           new NodePlan.Finding(
               place, "node.cluster_scripts is false, so it runs no program that --program names"));
-    } else if (check
+    } else if ((check || NodeUpgrade.isOne(operation))
         && upgrade != null
         && (upgrade.isInFirstStage() || upgrade.stage() == Upgrade.Stage.DESCRIBE)) {
       try {
@@ -116,6 +117,9 @@ final class OperationPlan {
       } catch (TemplateException e) {
         errors.add(new NodePlan.Finding(place, String.valueOf(e.getMessage())));
       }
+    }
+    if (NodeUpgrade.isReached(operation, offer)) {
+      return;
     }
     ServiceChange change =
         new ServiceChange(service.name(), kind, InstalledService.scope(service.options()));

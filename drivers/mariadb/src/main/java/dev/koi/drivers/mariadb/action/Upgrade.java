@@ -30,12 +30,11 @@ public record Upgrade(Instance db) {
     Optional<DataVersion> data = new DataUpgrade(db, db.data()).version();
     Version from = data.map(DataVersion::version).orElseGet(() -> new Programs(db).server());
     switch (stage) {
-      case "describe" -> {}
+      case "describe", "node" -> requirePrograms(from, wanted);
       case "check" -> {
         requirePrograms(from, wanted);
         checkSettings(from, wanted);
       }
-      case "node" -> requirePrograms(from, wanted);
       default -> throw Failure.unparsable("the variable KOI_UPGRADE", stage);
     }
     db.out().line("KOI_UPGRADE node-by-node " + from);
