@@ -18,11 +18,12 @@ def missing_for_mariadb():
     return "missing: mariadb-server and mariadb-backup" if server_program() is None else lacking()
 
 
-def definition(*keys, **settings):
+def definition(*keys, server=None, **settings):
     """The server is small, and has no name server to ask."""
     settings = {"innodb_log_file_size": "8M", "skip_name_resolve": "ON", **settings}
-    lines = ["template mariadb", f"server {server_program()}", *keys, "settings {"]
-    lines += [f"basedir {server_program().parents[1]}", *(f"{k} {v}" for k, v in settings.items()), "}"]
+    server = server or server_program()
+    lines = ["template mariadb", f"server {server}", *keys, "settings {"]
+    lines += [f"basedir {server.parents[1]}", *(f"{k} {v}" for k, v in settings.items()), "}"]
     return "service mariadb {\n" + "".join(f"  {line}\n" for line in lines) + "}\n" + ADDRESS
 
 
