@@ -13,7 +13,7 @@ OLD, NEW = "10.11", "11.8"
 
 
 @cache
-def prefixes():
+def prefixes() -> dict[str, Path]:
     """Where each version is installed. The newer one is that of Debian 13."""
     installed = server_program()
     if (
@@ -26,7 +26,7 @@ def prefixes():
     return {OLD: installed.parents[1], NEW: Path(newer.stdout.decode().strip()).parents[1]}
 
 
-def install(prefix, version):
+def install(prefix: Path, version: str) -> None:
     """A server that runs keeps its deleted program."""
     source = prefixes()[version]
     (prefix / "sbin").mkdir(parents=True, exist_ok=True)
