@@ -69,10 +69,11 @@ refuse_taken_port() {
   fi
 }
 
-# warn_if_enabled UNIT...: the distribution's unit, under one of these names, would take the port at boot.
+# warn_if_enabled UNIT...: the distribution's unit, under one of these names, may take the port at boot.
+# koi blocks those that the template's script `units` prints.
 warn_if_enabled() {
   [ -d /run/systemd/system ] || return 0
   while [ $# != 0 ] && [ "$(systemctl is-enabled "$1" 2>/dev/null)" != enabled ]; do shift; done
-  [ $# = 0 ] ||
+  [ $# = 0 ] || { [ -e units ] && bash ./units | grep -qxF "$1"; } ||
     echo "The unit $1 is enabled and starts at boot. Unless it is another instance: systemctl disable $1"
 }

@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "../common/permits.h"
 #include "../common/systemctl.h"
 #include "../common/trees.h"
 
@@ -181,6 +182,7 @@ static int stop_and_kill(void) {
 
 int remove_unit(const char *name, bool cut, uint64_t time) {
   uint64_t begun = read_clock(CLOCK_MONOTONIC);
+  revoke_unit(name);
   hierarchy = cgroup_hierarchy();
   read_cgroup_of("/proc/self/cgroup", own_cgroup, sizeof own_cgroup);
   find_cgroup_by_name(name);
@@ -192,6 +194,7 @@ int remove_unit(const char *name, bool cut, uint64_t time) {
   }
   int shown = show_related(name, &units);
   int code = cut ? stop_and_kill() : await_stop(begin_stop(&units));
+  revoke_unit(name); /* a check that was under way may have renewed the permit */
   if (code != 0 && cut) kill_units(EVERYBODY, false);
   if (code != 0) return code;
   /* With KillMode=process or none, a stopped unit can still have processes. */

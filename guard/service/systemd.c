@@ -1,12 +1,14 @@
 /*
- * Type systemd: a unit, controlled with systemctl. Argument: UNIT.
+ * Type systemd: a unit, controlled with systemctl. Arguments: UNIT, and its role if it may run on this node.
  */
 #define _GNU_SOURCE
 #include <inttypes.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
+#include "../common/permits.h"
 #include "../common/systemctl.h"
 #include "types.h"
 
@@ -81,10 +83,27 @@ static int start_with_triggers(const char *name) {
   return start_unit(name);
 }
 
+static void permit(const char *name, const char *role) {
+  permit_unit(name, strcmp(role, "master") == 0 ? getenv("KOI_GROUP") : NULL);
+}
+
+/* An earlier release has started it without a permit, and a restart by hand needs one. A unit that is down
+   gets none, because the guards may have stopped it since this check was ordered. */
+static int check_unit(const char *name, const char *role, bool expected) {
+  int state = unit_state(name, expected);
+  const char *active = units.items[0].active;
+  if (role != NULL && strcmp(active, "active") == 0) permit(name, role);
+  return state;
+}
+
 int control_unit(const struct request *r) {
-  const char *name = r->arguments[0];
-  if (strcmp(r->verb, "start") == 0) return start_with_triggers(name);
-  if (strcmp(r->verb, "stop") != 0) return unit_state(name, strcmp(r->verb, "monitor") == 0);
+  const char *name = r->arguments[0], *role = r->arguments[1];
+  if (role == NULL) revoke_unit(name);
+  if (strcmp(r->verb, "start") == 0) {
+    if (role != NULL) permit(name, role);
+    return start_with_triggers(name);
+  }
+  if (strcmp(r->verb, "stop") != 0) return check_unit(name, role, strcmp(r->verb, "monitor") == 0);
   int shown = show_related(name, &units), code = await_stop(begin_stop(&units));
   return code != 0 ? code : shown;
 }

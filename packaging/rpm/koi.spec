@@ -60,6 +60,7 @@ fi
 if [ "$1" = 0 ] && command -v systemctl >/dev/null; then
   systemctl --quiet --no-reload disable koinode.service koi-witness.service
   [ ! -d /run/systemd/system ] || systemctl stop koinode.service koi-witness.service
+  /usr/lib/koi/bin/koi-unblock-units
 fi
 
 %postun

@@ -39,7 +39,8 @@ class Container:
         (mounts / f"{number}.source").symlink_to(source)
         (mounts / f"{number}.target").write_text(str(target))
 
-    def boot(self):
+    def boot(self, states=("running", "degraded")):
+        """Returns when `systemctl is-system-running` prints one of these."""
         self.cgroup.mkdir()
         (self.folder / "boot_id").write_text(f"{uuid.uuid4()}\n")
         enter = 'echo $$ >"$0/cgroup.procs" && exec "$@"'
@@ -55,7 +56,7 @@ class Container:
             )
         self.init = eventually(self.find_systemd, f"systemd starts on {self.name}")
         state = "systemctl is-system-running"
-        eventually(lambda: self.attempt(state).stdout in ("running\n", "degraded\n"), f"{self.name} is up")
+        eventually(lambda: self.attempt(state).stdout.strip() in states, f"{self.name} is up")
 
     def find_systemd(self):
         assert self.process.poll() is None, (self.folder / "boot.log").read_text()

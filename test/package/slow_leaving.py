@@ -130,7 +130,7 @@ class LeavingTest(unittest.TestCase):
         self.refused("koi service hand-back postgres --yes", "has a service postgres")
         self.refused("koi service hand-back postgresql", "needs --yes")
         self.assertIn("set start.conf to auto", self.b.run(DRY_RUN))
-        self.a.run(f"test ! -e {KEPT} && grep -q ^manual /etc/postgresql/17/main/start.conf")
+        self.a.run(f"test ! -e {KEPT} && ls /etc/systemd/system/postgresql@17-main.service.d/zz-koi-*")
         said = self.b.run(f"set -e\n{HAND_BACK}")
         for line in re.findall(r"(?m)^- .*", PAGE):
             self.assertIn(line, said)

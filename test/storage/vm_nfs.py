@@ -470,8 +470,6 @@ class Refusals(NfsCase):
         a.run("rpcinfo -T tcp 127.0.0.1 nfs 4; systemctl stop nfs-server")
         self.assert_refused(f"runs, and is not koi's. koi starts it itself, so run: {FREE_UNITS}")
         a.run("systemctl stop nfsdcld rpc-statd")
-        self.assert_answer(a, "check", 0, "nfs-server starts at boot")
-        a.run(FREE_UNITS)
         self.assertEqual(self.assert_answer(a, "check", 0), "")
         self.assertEqual(a.run("ls -A /srv/data"), "lost+found\n")
 

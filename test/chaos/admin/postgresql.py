@@ -121,7 +121,7 @@ class PostgreSQL(Database):
 
     def restart_by_hand(self, machine: Machine) -> None:
         # It fails if koi has started the server in between.
-        machine.attempt(f"pg_ctlcluster {self.version} main restart")
+        machine.attempt(f"pg_ctlcluster --skip-systemctl-redirect {self.version} main restart")
 
     def remove_old_copies(self, machine: Machine) -> None:
         machine.run(f"rm -rf {self.data}.old-*")

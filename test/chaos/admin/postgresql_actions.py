@@ -83,7 +83,7 @@ def manual_primary(run: Run) -> None:
     with in_maintenance(run):
         run.master.run(f"pg_ctlcluster {database.version} main stop && rm {database.data}/standby.signal")
         run.begin_unprotected()
-        run.master.run(f"pg_ctlcluster {database.version} main start")
+        run.master.run(f"pg_ctlcluster --skip-systemctl-redirect {database.version} main start")
         run.writes_within(10, count=10)
     run.settle()
     run.watch()

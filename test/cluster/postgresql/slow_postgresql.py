@@ -192,7 +192,8 @@ class AdoptionTest(PostgresqlCase):
         for name in self.names:
             self.assertEqual("42", site.psql(name, "TABLE old"))
             settings = site[name].folder / "postgresql/etc" / site.version / "main"
-            self.assertIn("\nmanual", (settings / "start.conf").read_text())
+            autostart = "auto" if os.path.isdir("/run/systemd/system") else "manual"
+            self.assertIn(f"\n{autostart}", (settings / "start.conf").read_text())
             self.assertEqual(name != "a", any(site.data(name).parent.glob("main.old-*")))
         site.power_off("a")
         self.assert_no_row_lost()

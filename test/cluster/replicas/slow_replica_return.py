@@ -10,13 +10,6 @@ class ReturnTest(ReplicaCase):
         site.execute(keeper, "pg_ctlcluster", "--skip-systemctl-redirect", site.version, "main", "start")
         site.psql(keeper, "CREATE TABLE outside AS SELECT 7 AS n")
 
-        wants = self.etc_of_daemon(keeper) / "systemd/system/multi-user.target.wants"
-        wants.mkdir(parents=True, exist_ok=True)
-        (enabled := wants / "postgresql-standalone.service").symlink_to("../postgresql-standalone.service")
-        refusal = self.apply(self.definition(), "--dry-run", code=1)
-        self.assertIn("systemctl disable postgresql-standalone", str(refusal))
-        enabled.unlink()
-
         self.apply(self.definition(), "--yes")
         self.assertEqual(keeper, self.await_replicating())
         self.assertEqual("7", self.everywhere("SELECT n FROM outside"))

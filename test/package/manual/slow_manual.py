@@ -90,6 +90,7 @@ class WebTest(ManualCase):
         active = "systemctl is-active worker.service"
         page = self.page("how-to/systemd-service.md").until("Then let the program crash")
         self.assertEqual(["b"], self.where(active))
+        self.assertEqual(["b"], self.where("systemctl start worker.service"))
         page.until("Delete the group")
         eventually(lambda: self.where(active) in (["a"], ["c"]), "the unit runs on another node")
         eventually(lambda: "service-failed" in a.run("koi failovers"), "the cause is recorded")

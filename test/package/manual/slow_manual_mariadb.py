@@ -65,9 +65,8 @@ class MariadbTest(slow_manual.ManualCase):
         )
         a.run("printf '[mariadbd]\\ndatadir = /srv/mysql\\n' >/etc/mysql/mariadb.conf.d/90-data.cnf")
         a.run("systemctl enable --now mariadb && systemctl is-active mariadb")
-        refusal = a.attempt("koi service add mariadb data=/srv/mysql").stdout
-        self.assertIn("systemctl disable mariadb", " ".join(refusal.split()))
-        a.run("touch /srv/mysql/koi_member && systemctl restart mariadb && ! systemctl is-active mariadb")
+        a.run("koi service add mariadb data=/srv/mysql")
+        a.run("systemctl restart mariadb && ! systemctl is-active mariadb")
 
     def test_from_keepalived_with_master_master_replication(self):
         a, b, _ = self.new_machines("abc")
@@ -91,4 +90,3 @@ class MariadbTest(slow_manual.ManualCase):
 
         a.run("koi service hand-back mariadb --yes")
         self.assertEqual(["a", "b"], self.where("rm /etc/koi-handed-back/default/mariadb.report"))
-        self.assertIn("mariadb-standalone", a.attempt("koi service add mariadb --cluster --dry-run").stdout)

@@ -108,8 +108,6 @@ class RpmMachinesTest(MachinesCase):
 
         a.run("echo 'service postgresql { template postgresql }' >cluster.conf")
         apply, unit = "koi apply cluster.conf --yes", "/usr/lib/systemd/system/postgresql-17.service"
-        self.assertIn("systemctl disable postgresql.service", a.attempt(apply).stdout)
-        a.run("systemctl disable postgresql.service")
         b.run(f"sed -i s,17/data,17/moved, {unit} && systemctl daemon-reload")
         eventually(
             lambda: "data=/var/lib/pgsql/17/moved" in a.attempt(f"{apply} --dry-run").stdout, "refusal"
@@ -117,6 +115,8 @@ class RpmMachinesTest(MachinesCase):
         b.run(f"sed -i s,17/moved,17/data, {unit} && systemctl daemon-reload")
         a.run(apply)
         eventually(lambda: b.attempt(sql("TABLE kept")).stdout == "42\n", "the clone", 300)
+        for machine, (_, _, name) in ((a, RHEL), (b, PGDG)):
+            machine.run(f"systemctl start {name} && ! systemctl is-active {name}")
         self.assertEqual(f"{PGDG[1]}\n", b.run(sql("SHOW data_directory")))
         eventually(lambda: a.attempt("koi move default b").returncode == 0, "the move", 300)
         b.run(sql("INSERT INTO kept VALUES (43)"))

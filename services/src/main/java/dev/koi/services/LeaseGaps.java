@@ -56,9 +56,6 @@ public final class LeaseGaps {
   private static final Pattern PODMAN_RESTARTS =
       Pattern.compile(" --restart[= ](?!no |never )| --health-on-failure[= ]restart ");
 
-  private static final Set<String> BOOT_TARGETS =
-      Set.of("multi-user.target", "graphical.target", "default.target");
-
   private final GroupName group;
   private final List<Leftover> ofGroup;
 
@@ -148,10 +145,8 @@ public final class LeaseGaps {
     boolean namesContainers =
         leftovers.stream().anyMatch(leftover -> leftover.kind() == Leftover.Kind.DOCKER);
     switch (options.type()) {
-      case ServiceType.Systemd systemd when onMaster -> {
-        leftovers.add(Leftover.named(systemd.unit()));
-        startAtBoot(systemd.unit()).forEach(gaps::add);
-      }
+      case ServiceType.Systemd systemd when onMaster ->
+          leftovers.add(Leftover.named(systemd.unit()));
       case ServiceType.Run run
           when onMaster && !namesContainers && runsContainer(String.join(" ", run.command())) ->
           gaps.add(
@@ -226,26 +221,6 @@ public final class LeaseGaps {
       }
     }
     return gaps.stream();
-  }
-
-  /** No class helps against a unit that systemd starts on a standby. */
-  private Stream<String> startAtBoot(String unit) {
-    Map<String, String> shown;
-    try {
-      shown = show(unit, "UnitFileState,WantedBy");
-    } catch (IOException e) {
-      return Stream.of(
-          "systemctl does not tell whether " + unit + " starts at boot (" + e.getMessage() + ")");
-    }
-    String gap = unit + " also starts when a standby boots; ";
-    if ("enabled".equals(shown.get("UnitFileState"))) {
-      return Stream.of(gap + "run `systemctl disable " + unit + "` on every node");
-    }
-    // systemctl cannot disable a generated unit, such as that of a Podman Quadlet.
-    return Stream.of(shown.getOrDefault("WantedBy", "").split(" ", -1))
-        .filter(BOOT_TARGETS::contains)
-        .limit(1)
-        .map(target -> gap + "remove WantedBy=" + target + " from its source file on every node");
   }
 
   private Map<String, String> show(String unit, String properties) throws IOException {

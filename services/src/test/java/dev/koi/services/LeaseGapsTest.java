@@ -75,20 +75,6 @@ class LeaseGapsTest {
   }
 
   @Test
-  void aUnitThatStartsAtBootIsNamedUnlessItRunsEverywhere() throws IOException {
-    assertThat(ofUnit("master", "UnitFileState=enabled"))
-        .singleElement()
-        .asString()
-        .contains("`systemctl disable web.service`");
-    assertThat(ofUnit("master", "UnitFileState=generated\nWantedBy=app.target multi-user.target"))
-        .singleElement()
-        .asString()
-        .contains("remove WantedBy=multi-user.target");
-    assertThat(ofUnit("master", "UnitFileState=disabled\nWantedBy=")).isEmpty();
-    assertThat(ofUnit("any", "UnitFileState=enabled")).isEmpty();
-  }
-
-  @Test
   void aQuadletHasNoGapUnlessPodmanRestartsIt() throws IOException {
     String quadlet =
         "ExecStart={ argv[]=/usr/bin/podman run --rm %s -d app ; }\n"

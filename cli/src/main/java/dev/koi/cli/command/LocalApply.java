@@ -95,6 +95,7 @@ final class LocalApply {
     } else if (!dry) {
       services.write();
       settings.write();
+      ServiceCommands.blockUnits(groups, world);
       lines.add(
           "next: do the same on each other node, and run `koi reconfigure` where koinode runs");
     }

@@ -14,6 +14,7 @@ import dev.koi.cli.render.Problems;
 import dev.koi.cli.render.ServicesText;
 import dev.koi.cli.render.Words;
 import dev.koi.cli.request.Reply;
+import dev.koi.cli.setup.OfflineUnitBlocks;
 import dev.koi.config.Configuration;
 import dev.koi.config.HostName;
 import dev.koi.config.Loaded;
@@ -101,6 +102,12 @@ final class ServiceCommands {
     }
     NodeName name = configuration.node().name();
     return new GroupFolders(configuration, name == null ? HostName.read() : name);
+  }
+
+  /** After the services' folders were changed. */
+  static void blockUnits(GroupFolders groups, World world) {
+    OfflineUnitBlocks.update(groups, world.environment(), Problems::of)
+        .forEach(warning -> world.err().println("warning: " + Words.oneLine(warning)));
   }
 
   /** Reads the configuration and reports errors for all of these commands. */
@@ -360,6 +367,7 @@ final class ServiceCommands {
       }
       NewService service = planner.plan(request);
       service.write();
+      blockUnits(groups, world);
       if (json()) {
         List<ServicesView.Service> added =
             List.of(view(inGroup, find(groups, inGroup, service.name())));
@@ -492,6 +500,7 @@ final class ServiceCommands {
       NodeRefresh result =
           NodeRefresh.run(
               groups, only == null ? groups.all().keySet() : List.of(only), Problems::of);
+      blockUnits(groups, world);
       List<String> lines = new ArrayList<>(result.notes());
       lines.addAll(result.failures());
       if (!result.failures().isEmpty()) {

@@ -124,6 +124,11 @@ public enum ProblemKind {
       NOTICE,
       "The check of koinode's own files has ended with an error.",
       "Restart koinode, and report this as a bug."),
+  UNIT_NOT_BLOCKED(
+      WARNING,
+      "koi cannot keep systemd from starting a unit that only koi should start. It is a notice if"
+          + " nothing is known to start that unit.",
+      "Let koinode write to `/etc/systemd/system`, or disable the unit."),
   LOG_NOT_WRITTEN(
       NOTICE,
       "koinode cannot write its log, so its lines are lost.",

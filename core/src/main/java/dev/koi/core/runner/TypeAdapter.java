@@ -188,7 +188,8 @@ public record TypeAdapter(
     if (steps.isEmpty() || (action == Action.STOP && neverStarted)) {
       return exit(0);
     }
-    return service(spec, steps.getFirst().word(), timeout, NONE, steps);
+    List<String> command = service(spec, steps.getFirst().word(), timeout, NONE, steps);
+    return steps.getFirst() == Action.START ? permitted(type, command) : command;
   }
 
   private List<String> status(
@@ -209,7 +210,16 @@ public record TypeAdapter(
         };
     boolean monitor = shouldRun && !resumed;
     String codes = scripts ? scriptCodes(owner, monitor) : builtInCodes(owner, monitor);
-    return service(spec, monitor ? "monitor" : "probe", timeout, codes, List.of(Action.STATUS));
+    List<String> command =
+        service(spec, monitor ? "monitor" : "probe", timeout, codes, List.of(Action.STATUS));
+    return shouldRun ? permitted(spec.options().type(), command) : command;
+  }
+
+  /** Says that a unit may run on this node. Every other command for it blocks its start again. */
+  private List<String> permitted(ServiceType type, List<String> command) {
+    return type instanceof ServiceType.Systemd
+        ? Stream.concat(command.stream(), Stream.of(role.word())).toList()
+        : command;
   }
 
   /**

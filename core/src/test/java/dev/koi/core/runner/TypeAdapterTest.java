@@ -70,6 +70,13 @@ class TypeAdapterTest {
           stop        | MASTER  | OWNER   | STOP   | stop /services/s/stop
           stop        | STANDBY | STANDBY | STOP   | stop /services/s/stop
           systemd     | MASTER  | STANDBY | STOP   | stop a.service
+          # A unit's role stands only where it may run, since koi-guard then permits its start.
+          systemd     | MASTER  | OWNER   | PROMOTE | start a.service master
+          systemd     | MASTER  | OWNER   | STATUS | monitor a.service master
+          systemd     | MASTER  | OWNER   | DEMOTE | stop a.service
+          systemd     | MASTER  | SUSPECT | STATUS | probe a.service
+          systemd     | MASTER  | STANDBY | STATUS | probe a.service
+          systemd     | ANY     | STANDBY | START  | start a.service any
           agent       | ANY     | OWNER   | DEMOTE | demote /ocf/resource.d/p/a
           # Scripts that were never started are not stopped.
           stop        | MASTER  | STANDBY | STOP   | exit 0

@@ -1,6 +1,7 @@
 package dev.koi.node.daemon;
 
 import dev.koi.config.join.JoinExchange;
+import dev.koi.core.agreed.Agreed;
 import dev.koi.core.delay.Delay;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message;
@@ -346,6 +347,16 @@ public final class Daemon implements Handler {
   /** What it believes now. */
   public Inspection inspect() {
     return Inspection.of(node.self, node.state, node.runner, now());
+  }
+
+  /** The same object until it changes. */
+  public Agreed agreed() {
+    return node.state.agreed();
+  }
+
+  /** Whether no script of the group may run on this node. */
+  public boolean isInMaintenance(GroupName group) {
+    return agreed().maintenance(group, node.self.id());
   }
 
   /** Grows with each change of the agreed state and of this node's report. */

@@ -21,6 +21,9 @@ import dev.koi.services.template.ServicePlanner;
 import dev.koi.services.template.TemplateCatalog;
 import dev.koi.services.template.TemplateCheck;
 import dev.koi.services.template.TemplateException;
+import dev.koi.services.units.ServiceUnits;
+import dev.koi.services.units.Systemctl;
+import dev.koi.services.units.UnitBlock;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Files;
@@ -44,7 +47,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class HandBack {
   private static final String SCRIPT = "hand-back";
-  static final Path UNITS = Path.of("/etc/systemd/system");
+  private static final Path UNITS = UnitBlock.UNIT_FOLDER;
 
   /** A program that rejects its files usually ends within this time. */
   private static final Duration TRIAL = Duration.ofSeconds(1);
@@ -200,12 +203,9 @@ final class HandBack {
     StandaloneStart start = startOfType();
     if (runsHere()) {
       planStart(start);
-    } else if (start.unit() != null && start.enables() && hasSystemd()) {
-      List<String> disable = List.of("systemctl", "disable", start.unit());
-      report.steps.add("run: " + HandBackReport.typed(disable));
-      if (applies) {
-        run(disable);
-      }
+    }
+    if (hasSystemd()) {
+      disableOtherUnits(start);
     }
     report.steps.add("move its folder to " + place);
     String storage = names(members.stream().filter(other -> mayUseStorage(self, other)));
@@ -223,6 +223,26 @@ final class HandBack {
       report.left.add(
           "koi can still move these to another node; hand back those that belong with it: "
               + others);
+    }
+  }
+
+  /** Once the folder is moved, koi's drop-ins no longer keep them from starting at boot. */
+  private void disableOtherUnits(StandaloneStart start) throws IOException, TemplateException {
+    ServiceUnits units = ServiceUnits.find(group, service.name(), service.path(), options);
+    UnitRelease release = UnitRelease.of(units, runsHere(), startedUnit);
+    Set<String> unwanted = new TreeSet<>(release.disable());
+    if (!runsHere() && start.unit() != null && start.enables() && units.named().isEmpty()) {
+      unwanted.add(start.unit());
+    }
+    for (String unit : unwanted) {
+      List<String> disable = List.of("systemctl", "disable", unit);
+      report.steps.add("run: " + HandBackReport.typed(disable));
+      if (applies) {
+        run(disable);
+      }
+    }
+    for (String unit : release.generated()) {
+      report.left.add(unit + " now starts at boot here; remove WantedBy= from its source file");
     }
   }
 
@@ -344,7 +364,7 @@ final class HandBack {
       run(List.of("systemctl", "daemon-reload"));
     }
     starts.add(
-        start.enables()
+        start.enables() && !Systemctl.show(unit).isGenerated()
             ? List.of("systemctl", "enable", "--now", unit)
             : List.of("systemctl", "start", unit));
     startedUnit = unit;
@@ -373,7 +393,7 @@ final class HandBack {
   }
 
   private static boolean hasSystemd() {
-    return Files.isDirectory(Path.of("/run/systemd/system")) && Files.isWritable(UNITS);
+    return Systemctl.isAvailable() && Files.isWritable(UNITS);
   }
 
   private static void requireActive(String unit) throws IOException, TemplateException {

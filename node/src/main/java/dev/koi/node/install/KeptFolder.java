@@ -5,6 +5,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.services.FolderScan;
 import dev.koi.services.template.TemplateException;
+import dev.koi.services.units.ServiceUnits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,8 +31,7 @@ final class KeptFolder {
             ? Path.of(own + "-handed-back")
             : own.resolve("handed-back");
     this.base = root.resolve(group.text()).resolve(service.text());
-    String name = (group.equals(GroupName.DEFAULT) ? "" : group + ".") + service;
-    this.unit = name.replaceAll("[^\\w.-]", "_") + "-standalone.service";
+    this.unit = ServiceUnits.standalone(group, service);
   }
 
   /** The name of the unit that a hand-back writes if the service has none. */
@@ -50,12 +50,6 @@ final class KeptFolder {
           "it was handed back, and may run without koi. Leave it out of the definition; or, to put"
               + " it under koi again, delete "
               + report());
-    }
-    if (Files.isSymbolicLink(HandBack.UNITS.resolve("multi-user.target.wants").resolve(unit))) {
-      throw new TemplateException(
-          "at boot it would also start outside koi. Run this, which stops nothing: systemctl"
-              + " disable "
-              + unit);
     }
   }
 

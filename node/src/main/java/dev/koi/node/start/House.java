@@ -51,6 +51,7 @@ import dev.koi.node.real.StoreRecovery;
 import dev.koi.node.real.UdpDatagrams;
 import dev.koi.node.state.EarlierRun;
 import dev.koi.node.systemd.Systemd;
+import dev.koi.node.systemd.UnitBlockWatch;
 import dev.koi.wire.api.Program;
 import dev.koi.wire.api.Response;
 import java.io.IOException;
@@ -228,11 +229,13 @@ final class House implements AutoCloseable {
    * Serves until told to stop.
    *
    * @param begun is run once the node has its state on disk, and so all that it needs
+   * @param units null where there are none to block
    * @return what is to begin in its place, null if nothing is
    */
-  @Nullable Restart run(Runnable begun) throws IOException, InterruptedException {
+  @Nullable Restart run(Runnable begun, @Nullable UnitBlockWatch units)
+      throws IOException, InterruptedException {
     daemon.start();
-    loop.run(told(begun), datagrams);
+    loop.run(told(begun, units), datagrams);
     handovers.exitIfCommitted(systemd);
     if (daemon.hasFailed()) {
       throw new IOException("node.state_dir: the state cannot be saved; the log says why");
@@ -240,7 +243,7 @@ final class House implements AutoCloseable {
     return daemon.restart();
   }
 
-  private Handler told(Runnable begun) {
+  private Handler told(Runnable begun, @Nullable UnitBlockWatch units) {
     return new Handler() {
       private boolean told;
 
@@ -256,6 +259,9 @@ final class House implements AutoCloseable {
         }
         if (systemd != null) {
           systemd.observe(event, daemon, clock.now());
+        }
+        if (units != null) {
+          units.observe(event, daemon);
         }
       }
 

@@ -1,5 +1,6 @@
 package dev.koi.node.start;
 
+import dev.koi.core.problem.Finding;
 import dev.koi.node.admin.Owed;
 import dev.koi.node.api.UnixSocketServer;
 import dev.koi.node.daemon.Restart;
@@ -13,6 +14,7 @@ import dev.koi.node.port.Journal.Level;
 import dev.koi.node.port.Reread;
 import dev.koi.node.real.ResourceWatch;
 import dev.koi.node.systemd.Systemd;
+import dev.koi.node.systemd.UnitBlockWatch;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
@@ -82,10 +84,13 @@ final class Residence {
   void live(Runnable ready) throws CannotStart, IOException, InterruptedException {
     House house = first();
     try (HttpService http = new HttpService(mailbox.requests(), measurements, journal);
-        Notifier notifier = new Notifier(mailbox.requests(), deliveries, journal)) {
+        Notifier notifier = new Notifier(mailbox.requests(), deliveries, journal);
+        @Nullable UnitBlockWatch units =
+            outside.hosted() ? null : UnitBlockWatch.begin(files::current, journal)) {
       Restart restart =
           inhabit(
               house,
+              units,
               () -> {
                 files.observe(fresh -> http.configure(fresh.configuration(), fresh.name()));
                 files.observe(
@@ -96,7 +101,7 @@ final class Residence {
       while (restart != null) {
         house.close();
         house = next(house, restart);
-        restart = inhabit(house, () -> {});
+        restart = inhabit(house, units, () -> {});
       }
     } finally {
       house.close();
@@ -119,22 +124,23 @@ final class Residence {
     }
   }
 
-  private @Nullable Restart inhabit(House house, Runnable begun)
+  private @Nullable Restart inhabit(House house, @Nullable UnitBlockWatch units, Runnable begun)
       throws IOException, InterruptedException {
     mailbox.open(house::post);
     onReload = house::configure;
-    try (ResourceWatch watch = resourceWatch(house)) {
+    try (ResourceWatch watch = resourceWatch(house, units)) {
       return house.run(
           () -> {
             watch.start();
             begun.run();
-          });
+          },
+          units);
     } finally {
       mailbox.shut();
     }
   }
 
-  private ResourceWatch resourceWatch(House house) {
+  private ResourceWatch resourceWatch(House house, @Nullable UnitBlockWatch units) {
     Path binary = Path.of(System.getProperty("koi.guard", ""));
     Path guard = !outside.hosted() && Files.isRegularFile(binary) ? binary : null;
     List<Path> paths = files.paths().stream().filter(Files::isRegularFile).toList();
@@ -142,9 +148,11 @@ final class Residence {
     return new ResourceWatch(
         () -> RequiredResources.of(files.current().configuration(), house.socket().path(), guard, paths),
         () ->
-            Stream.concat(
-                    files.log().findings().stream(),
-                    credentials.findings(files.current().configuration()).stream())
+            Stream.of(
+                    files.log().findings(),
+                    credentials.findings(files.current().configuration()),
+                    units == null ? List.<Finding>of() : units.findings())
+                .flatMap(List::stream)
                 .toList(),
         house::post);
   }

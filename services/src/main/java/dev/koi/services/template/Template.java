@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param settings keys that are copied into service.conf
  * @param otherParameters the section of service.conf for undeclared parameters; null: refuse them
  * @param check a script that inspects the machine before the service is added
+ * @param units null if no unit of a distribution runs its server
  * @param hasData whether it is a replicated database; its check then names the {@link DataFolder}
  * @param shared the parameters and files that its nodes can only change all at once
  * @param onePerNode whether a node can have only one such service, in all its groups
@@ -35,6 +36,7 @@ public record Template(
     List<String> secrets,
     List<File> files,
     @Nullable File check,
+    @Nullable ServerUnits units,
     boolean hasData,
     List<String> shared,
     boolean onePerNode,

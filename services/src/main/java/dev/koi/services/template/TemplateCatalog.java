@@ -1,6 +1,7 @@
 package dev.koi.services.template;
 
 import dev.koi.config.Closest;
+import dev.koi.config.info.Entries;
 import dev.koi.config.info.Entry;
 import dev.koi.config.info.InfoText;
 import dev.koi.config.info.Parsed;
@@ -37,6 +38,7 @@ public final class TemplateCatalog {
           "script",
           "file",
           "check",
+          "units",
           "has_data",
           "shared",
           "apart_from",
@@ -84,6 +86,11 @@ public final class TemplateCatalog {
     throw new TemplateException(
         "There is no template '%s'.%s The templates are: %s."
             .formatted(name, hint, String.join(", ", names)));
+  }
+
+  /** Whether this release has a template of this name. */
+  public static boolean has(String name) {
+    return names().contains(name);
   }
 
   static List<String> names() {
@@ -183,11 +190,21 @@ public final class TemplateCatalog {
         each(top, "secret").stream().map(TemplateCatalog::text).toList(),
         List.copyOf(files),
         each(top, "check").stream().map(entry -> file(entry, folders, true)).findAny().orElse(null),
+        units(words(value(top, "units")), folders),
         "true".equals(value(top, "has_data")),
         words(value(top, "shared")),
         "true".equals(value(top, "one_per_node")),
         value(top, "apart_from"),
         value(top, "next"));
+  }
+
+  private static @Nullable ServerUnits units(List<String> patterns, List<String> folders) {
+    return patterns.isEmpty()
+        ? null
+        : new ServerUnits(
+            patterns,
+            file(Entries.value("units", "units"), folders, true),
+            file(Entries.value("file", "units.sh"), folders, false));
   }
 
   private static Template.File file(Entry entry, List<String> folders, boolean executable) {

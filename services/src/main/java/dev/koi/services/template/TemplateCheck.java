@@ -30,14 +30,26 @@ public final class TemplateCheck {
   static List<String> run(Template template, @Nullable String user, Map<String, String> environment)
       throws TemplateException, IOException {
     Template.File check = template.check();
-    if (check == null) {
-      return List.of();
-    }
+    return check == null ? List.of() : run(template, check, user, environment);
+  }
+
+  /** The same for any script that the template runs outside a service's folder. */
+  static List<String> run(
+      Template template,
+      Template.File check,
+      @Nullable String user,
+      Map<String, String> environment)
+      throws TemplateException, IOException {
     Path folder = Files.createTempDirectory("koi-check-");
     try {
       DurableFiles.setMode(folder, DurableFiles.PUBLIC_EXECUTABLE);
       for (Template.File file : template.files()) {
         copy(file, folder);
+      }
+      ServerUnits units = template.units();
+      if (units != null) {
+        copy(units.script(), folder);
+        copy(units.functions(), folder);
       }
       if (Files.notExists(folder.resolve(check.name()))) {
         copy(check, folder);

@@ -9,6 +9,8 @@ import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.Starter;
+import java.nio.file.Files;
+import java.nio.file.Path;
 
 /**
  * Starts the server as a standby without a primary. Without usable data, {@code promote} or {@code
@@ -23,7 +25,10 @@ public record Start(Instance pg) {
       throw new Failure(e.text() + ". The folder above it must belong to the service's user.", e);
     }
     Conversion.undo(pg);
-    new Configuration(pg).disableAutostart();
+    // Under systemd koinode blocks the cluster's unit instead.
+    if (!Files.isDirectory(Path.of("/run/systemd/system"))) {
+      new Configuration(pg).disableAutostart();
+    }
     if (!new DataDirectory(pg).isUsable() || !startUnlessReplaced()) {
       new Server(pg).stopNow();
     }

@@ -1,0 +1,49 @@
+package dev.koi.services.units;
+
+import dev.koi.services.ServiceUser;
+import dev.koi.services.template.TemplateCheck;
+import dev.koi.services.template.TemplateException;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/** Asks this machine's systemd. The methods block. */
+public final class Systemctl {
+
+  private Systemctl() {}
+
+  /** Whether systemd is this machine's init system. */
+  public static boolean isAvailable() {
+    return Files.isDirectory(Path.of("/run/systemd/system"));
+  }
+
+  public static UnitFacts show(String unit) throws IOException {
+    return UnitFacts.parse(unit, run("show", "--property=" + UnitFacts.PROPERTIES, "--", unit));
+  }
+
+  /** Whether the start jobs of the boot may still be waiting. */
+  public static boolean isBooting() throws IOException {
+    List<String> state = run("show", "--value", "--property=SystemState");
+    return state.contains("initializing") || state.contains("starting");
+  }
+
+  static void reload() throws IOException {
+    run("daemon-reload");
+  }
+
+  private static List<String> run(String... arguments) throws IOException {
+    List<String> command =
+        Stream.concat(Stream.of("/usr/bin/env", "systemctl"), Stream.of(arguments)).toList();
+    String what = "systemctl " + arguments[0];
+    ProcessBuilder process = ServiceUser.named(null).process(command, Map.of());
+    process.environment().remove("NOTIFY_SOCKET"); // systemctl would report its exit to koi's unit
+    try {
+      return TemplateCheck.run(process, Path.of("/"), what);
+    } catch (TemplateException e) {
+      throw new IOException(what + ": " + e.getMessage(), e);
+    }
+  }
+}
