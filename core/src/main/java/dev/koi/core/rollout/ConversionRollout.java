@@ -66,7 +66,7 @@ final class ConversionRollout {
       follow();
     } else if (node == null) {
       boolean plans = turn.undecided.stream().anyMatch(peer -> peer.card().name().equals(name));
-      if (plans || upgrade.isInFirstStage()
+      if ((plans || upgrade.isInFirstStage())
           ? hasWaited("plan", ready())
           : hasWaited("master", PATIENCE)) {
         turn.fail(new RolloutFailure.NoAnswer(name));
