@@ -101,6 +101,11 @@ class UnitsTest(unittest.TestCase):
             found = self.blocked("mariadb", units, MARIADBD=self.folder / "mariadbd", MARIADB_DATA=data)
             self.assertEqual(expected, found)
 
+    def test_mariadb_that_does_not_answer_keeps_the_packages_unit_blocked(self):
+        units = {"mariadb.service": shown("/usr/sbin/mariadbd")}
+        found = self.blocked("mariadb", units, MARIADBD="/bin/false", MARIADB_DATA=self.data)
+        self.assertEqual(["mariadb.service"], found)
+
     def test_redis(self):
         included = self.file("more.conf", f'dir "{self.data}"\n')
         config = self.file("redis.conf", f"dir /var/lib/redis\ninclude {included}\n")

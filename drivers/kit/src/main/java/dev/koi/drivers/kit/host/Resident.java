@@ -126,7 +126,7 @@ final class Resident {
     }
     int code;
     try {
-      if (!admit(daemon)) {
+      if (daemon.isGone() || !admit(daemon)) {
         return false;
       }
       code = DriverMain.perform(driver, call, daemon, daemon);

@@ -89,7 +89,7 @@ class ResidentTest implements Driver {
     try (SocketChannel channel = open()) {
       for (String master : new String[] {"b", "c"}) {
         channel.write(ISO_8859_1.encode("status\0/\0KOI_MASTER=" + master + "\0\0"));
-        expect(channel, "status /data " + master + "\n\0[");
+        expect(channel, HEARTBEAT + "status /data " + master + "\n\0[");
       }
     }
     assertThat(script("follow\0/\0\0")).startsWith(HEARTBEAT + "follow");

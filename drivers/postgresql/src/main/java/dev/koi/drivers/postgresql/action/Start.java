@@ -1,6 +1,7 @@
 package dev.koi.drivers.postgresql.action;
 
 import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.postgresql.io.Configuration;
 import dev.koi.drivers.postgresql.io.Conversion;
@@ -25,14 +26,21 @@ public record Start(Instance pg) {
       throw new Failure(e.text() + ". The folder above it must belong to the service's user.", e);
     }
     Conversion.undo(pg);
-    // Under systemd koinode blocks the cluster's unit instead.
-    if (!Files.isDirectory(Path.of("/run/systemd/system"))) {
+    if (!isUnitBlocked()) {
       new Configuration(pg).disableAutostart();
     }
     if (!new DataDirectory(pg).isUsable() || !startUnlessReplaced()) {
       new Server(pg).stopNow();
     }
     pg.set(Marker.STARTED);
+  }
+
+  /** Whether koinode has written its drop-in for the unit of Debian's cluster. */
+  private boolean isUnitBlocked() {
+    String cluster = Text.after(pg.parameters().config(), "/etc/postgresql/").replace('/', '-');
+    Path dropIns = Path.of("/etc/systemd/system/postgresql@" + cluster + ".service.d");
+    return Files.isDirectory(dropIns)
+        && Disk.list(dropIns).stream().anyMatch(file -> Disk.name(file).startsWith("zz-koi-runs-"));
   }
 
   /** Data that does not start must not hold up the clone that was ordered in its place. */
