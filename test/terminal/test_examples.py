@@ -21,8 +21,8 @@ class ExamplesTest(unittest.TestCase):
             self.assertRegex(text, f"(<<END|```)\n{definition}(END|```)\n")
 
     def test_the_slow_tier_applies_all_others(self):
-        modules = ROOT.glob("test/package/manual/slow_manual*.py")
+        modules = ROOT.glob("test/package/*/slow_*.py")
         test = "".join(module.read_text(encoding="utf-8") for module in modules)
-        applied = re.findall(r'apply_example\("(.*)"\)', test)
+        applied = re.findall(r'(?:apply_example\("|ROOT / "examples/)([\w-]+)', test)
         names = [file.parent.name for file in ROOT.glob("examples/*/cluster.conf")]
         self.assertCountEqual(names, [*PAGES, *applied])
