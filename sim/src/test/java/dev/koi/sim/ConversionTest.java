@@ -107,7 +107,8 @@ class ConversionTest {
 
     void reach(Upgrade.Stage stage) {
       assertThat(begin().state()).isEqualTo(ChangeAnswer.State.STARTED);
-      for (Rollout now = rollout(); stage(now).compareTo(stage) < 0; now = rollout()) {
+      var reached = EnumSet.range(stage, Upgrade.Stage.FINISH);
+      for (Rollout now = rollout(); !reached.contains(stage(now)); now = rollout()) {
         assertThat(now.phase()).as(now.failure()).isEqualTo(Rollout.Phase.RUNNING);
       }
     }
@@ -266,7 +267,7 @@ class ConversionTest {
         upgrading.cluster.pass(Duration.ofMillis(millis));
         upgrading.strike(fault);
         Rollout.Phase end = upgrading.end();
-        if (stage.compareTo(Upgrade.Stage.FOLLOW) >= 0) {
+        if (stage == Upgrade.Stage.FOLLOW || stage == Upgrade.Stage.FINISH) {
           assertThat(end).as("%s in %s", fault, stage).isNotEqualTo(Rollout.Phase.TAKEN_BACK);
         }
         ends.add(end);
