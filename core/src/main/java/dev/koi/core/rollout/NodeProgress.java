@@ -1,6 +1,7 @@
 package dev.koi.core.rollout;
 
 import dev.koi.core.drill.DrillProgress;
+import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import java.util.List;
 import java.util.Objects;
@@ -45,6 +46,18 @@ public record NodeProgress(
         || settingsRunning
         || !running.isEmpty()
         || (drill != null && drill.isBusy());
+  }
+
+  /**
+   * Whether the node may lack services of the revision, given its latest report. A new machine
+   * reports no group before it has a plan, and would otherwise look like one that needs none.
+   */
+  public boolean mayLackServices(Message.@Nullable Report latest) {
+    if (plan != null && !plan.groups().isEmpty()) {
+      return true;
+    }
+    return latest == null
+        || (latest.groups().isEmpty() && (plan == null || latest.sequence() < report));
   }
 
   /** Why the node cannot go on; null if it can. */

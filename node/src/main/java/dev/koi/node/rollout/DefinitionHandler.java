@@ -386,7 +386,7 @@ public final class DefinitionHandler implements RequestHandler {
     }
     String failure = log.currentRevision().failure();
     return failure == null
-        ? List.of()
+        ? DefinitionFindings.ofNewNodes(log, term.driver().catchingUp(), cluster, stepped)
         : List.of(
             ProblemKind.ROLLOUT_FAILED.of(
                 "revision %d of the cluster definition may be on some nodes only: %s"

@@ -1,15 +1,23 @@
 package dev.koi.node.status;
 
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.message.Message;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.problem.Finding;
 import dev.koi.core.problem.ProblemKind;
+import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.NodeProgress;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -28,6 +36,7 @@ public final class DefinitionFindings {
   /** Whether the node that reports this has a fault of its own. */
   static boolean hasOwnFault(NodeHealth health) {
     return health.findings().stream()
+        .filter(each -> !each.is(ProblemKind.DEFINITION_BEHIND) || isBehind(List.of(each)))
         .anyMatch(each -> each.endangersFailover() && !each.is(ProblemKind.DRILL_FAILED));
   }
 
@@ -36,9 +45,35 @@ public final class DefinitionFindings {
     return ProblemKind.DEFINITION_BEHIND.of("the cluster definition: " + why, next);
   }
 
+  /** The leader's word on the nodes that do not say yet themselves that they are behind. */
+  public static List<Finding> ofNewNodes(
+      DefinitionLog log, Map<NodeId, NodeProgress> progress, ClusterView cluster, Moment now) {
+    if (log.target() == null) {
+      return List.of();
+    }
+    List<String> nodes = new ArrayList<>();
+    for (Peer peer : cluster.heard().fresh(now, cluster.self().patience())) {
+      Message.Report latest = peer.report();
+      if (peer.card().runner()
+          && peer.card().supports(FeatureLevel.DEFINITION)
+          && (latest == null || !isBehind(latest.health().findings()))
+          && progress.getOrDefault(peer.id(), NodeProgress.UNKNOWN).mayLackServices(latest)) {
+        nodes.add(peer.card().name().text());
+      }
+    }
+    if (nodes.isEmpty()) {
+      return List.of();
+    }
+    String why =
+        "revision %d is not installed yet on %s".formatted(log.current(), String.join(", ", nodes));
+    return List.of(behind(why, "wait").about(nodes));
+  }
+
   /** Whether the findings explain why their node lacks services, or has other ones. */
   static boolean isBehind(List<Finding> findings) {
-    return findings.stream().anyMatch(finding -> finding.is(ProblemKind.DEFINITION_BEHIND));
+    return findings.stream()
+        .anyMatch(
+            each -> each.is(ProblemKind.DEFINITION_BEHIND) && each.subjects().peers().isEmpty());
   }
 
   /** Of a roll-out that is under way, and stands as {@code state} says. */
