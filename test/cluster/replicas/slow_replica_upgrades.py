@@ -148,12 +148,39 @@ class RefusalsTest(UpgradeCase):
         self.assertEqual(15, self.version())
 
 
+class CopyTest(UpgradeCase):
+    def test_without_a_standby_that_follows_the_files_are_copied(self):
+        for name in self.standbys:
+            self.obeyed(self.site[self.primary], "stop", name)
+        self.site.await_writes()
+        self.site.psql(self.primary, "SELECT pg_create_physical_replication_slot('barman')")
+        master = self.site[self.primary]
+        said = master.run("koi", "replica", *self.upgrade_words(17), "--dry-run", seconds=600).stdout
+        self.assertRegex(" ".join(said.split()), "slot barman will be gone.*all data is copied")
+        self.operate(*self.upgrade_words(17), "--yes")
+        self.site.await_writes()
+        (kept,) = master.folder.glob("postgresql/lib/17/main.old-*/global/pg_control")
+        self.assertEqual(1, (kept.parent / "1262").stat().st_nlink)
+        for name in self.standbys:
+            self.obeyed(master, "start", name)
+        self.await_replicating()
+        self.assertEqual(17, self.version())
+        self.assert_no_row_lost()
+
+
 class ManualTest(UpgradeCase):
     def test_collations_and_the_way_back(self):
         self.site.psql(
             self.primary, "CREATE DATABASE shop TEMPLATE template0 LOCALE_PROVIDER icu ICU_LOCALE 'de'"
         )
         self.site.psql(self.primary, "UPDATE pg_database SET datcollversion = '1' WHERE datname = 'shop'")
+        with self.site.connect() as connection:
+            connection.query('CREATE TABLE names (name text COLLATE "de-x-icu" PRIMARY KEY)')
+        self.site.psql(
+            self.primary,
+            "\\connect app",
+            "UPDATE pg_collation SET collversion = '1' WHERE collname = 'de-x-icu'",
+        )
         replacements = {"--to 17": f"--to 17 --program {conda.cached_postgresql(17)} --yes"}
         upgrade, rebuild = blocks(PAGE, "From Debian 12 to 13", **replacements)[1:]
         self.assertIn(
@@ -163,6 +190,18 @@ class ManualTest(UpgradeCase):
         stale = "datcollversion <> pg_database_collation_actual_version(oid)"
         self.assertEqual("", self.site.psql(self.primary, f"SELECT datname FROM pg_database WHERE {stale}"))
         self.assert_no_row_lost()
+        with self.site.connect() as connection:
+            kept = connection.query("SELECT collversion FROM pg_collation WHERE collname = 'de-x-icu'")
+        self.assertEqual([["1"]], kept)
+        self.assertEqual(
+            {"manual"},
+            {
+                line
+                for file in self.site.folder.glob("*/postgresql/etc/15/main/start.conf")
+                for line in file.read_text().splitlines()
+                if line[:1] not in ("", "#")
+            },
+        )
 
         self.site.writer.stop()
         keeper = self.standbys[0]

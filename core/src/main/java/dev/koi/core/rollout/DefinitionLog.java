@@ -191,7 +191,7 @@ public record DefinitionLog(
       case FOLLOW, FINISH ->
           stopped(
               ("version %s counts, and the standbys get it by themselves, but its statistics and"
-                      + " its backup may be missing: %s")
+                      + " its backup may be missing, so run `koi replica backup`: %s")
                   .formatted(upgrade.to(), why),
               false);
       case DESCRIBE, NODES, PREPARE, STOP, CONVERT -> stopped(why, true);

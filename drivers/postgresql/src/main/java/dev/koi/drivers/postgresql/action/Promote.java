@@ -10,6 +10,7 @@ import dev.koi.drivers.postgresql.facts.Lsn;
 import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Postmaster;
 import dev.koi.drivers.postgresql.facts.TimelineHistory;
+import dev.koi.drivers.postgresql.io.Collations;
 import dev.koi.drivers.postgresql.io.Configuration;
 import dev.koi.drivers.postgresql.io.Conversion;
 import dev.koi.drivers.postgresql.io.DataDirectory;
@@ -71,6 +72,7 @@ public final class Promote {
     sign(endRecovery(standbys));
     sync.dropSlotsOfRemovedMembers();
     if (upgraded) {
+      new Collations(pg).restore();
       new Statistics(pg).sample();
     }
     pg.clear(Marker.REINIT, Marker.FACTS, Marker.PROBED);

@@ -5,6 +5,7 @@ import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.DiskGauge;
 import dev.koi.drivers.kit.io.Locks;
 import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.postgresql.io.Collations;
 import dev.koi.drivers.postgresql.io.Conversion;
 import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.Instance;
@@ -16,7 +17,9 @@ import dev.koi.drivers.postgresql.io.Statistics;
 import dev.koi.drivers.postgresql.io.Successor;
 import dev.koi.drivers.postgresql.plan.CopyRules;
 import dev.koi.drivers.postgresql.plan.UpgradeRules;
+import java.nio.file.Files;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 
@@ -96,22 +99,19 @@ public record Upgrade(Instance pg) {
         estimate(rehearsal.convertSchema(), sum(needs, "objects"), megabytes);
       }
     }
-    for (String database : converts() ? values(facts, "collation") : List.<String>of()) {
-      pg.out()
-          .line(
-              ("the system sorts text by another version than the database %s was built"
-                      + " with; an upgrade rebuilds no index")
-                  .formatted(database));
+    facts.forEach(fact -> UpgradeRules.warning(fact, converts()).ifPresent(pg.out()::line));
+    if (Files.isSymbolicLink(pg.data("pg_wal")) && !pg.call().has("WAL_DIR")) {
+      pg.out().line("the WAL moves into the data directory, unless you first set wal_dir");
     }
   }
 
   private void estimate(OptionalLong rehearsed, long largeObjects, long megabytes) {
     rehearsed.ifPresentOrElse(
-        millis ->
-            pg.out()
-                .line(
-                    "KOI_PAUSE_SECONDS "
-                        + UpgradeRules.pauseSeconds(millis, largeObjects, links() ? 0 : megabytes)),
+        millis -> {
+          long seconds = UpgradeRules.pauseSeconds(millis, largeObjects, links() ? 0 : megabytes);
+          pg.out().line("KOI_PAUSE_SECONDS " + seconds);
+          UpgradeRules.poolerWarning(seconds).ifPresent(pg.out()::line);
+        },
         () ->
             pg.out()
                 .line(
@@ -164,6 +164,8 @@ public record Upgrade(Instance pg) {
   private void prepare(Successor successor) {
     successor.prepare();
     if (converts()) {
+      List<String> facts = Text.lines(ask("postgres", "upgrade-cluster"));
+      new Collations(successor.next()).save(pg, values(facts, "database"));
       Conversion.prepare(successor, superuser());
     }
   }
@@ -176,8 +178,7 @@ public record Upgrade(Instance pg) {
       String systemId = new DataDirectory(pg).control().systemId();
       Locks.with(repository.lock(), () -> repository.prepareStanza(systemId, true));
     }
-    new Statistics(pg).complete();
-    Conversion.deleteLinkedPredecessor(pg);
+    Optional<String> statisticsError = new Statistics(pg).complete();
     if (backsUp) {
       while (pg.has(Marker.UNSHARED)) {
         pg.out().progress("waiting for a standby, before which no WAL is archived");
@@ -185,6 +186,13 @@ public record Upgrade(Instance pg) {
       }
       pg.out().progress("taking a full backup");
       new Backup(pg).run();
+    }
+    // Until here it may have had the only copy of the old version's last WAL.
+    Conversion.deleteLinkedPredecessor(pg);
+    if (statisticsError.isPresent()) {
+      throw new Failure(
+          "Cannot update the statistics: %s. Run `vacuumdb --all --analyze-only`."
+              .formatted(statisticsError.get()));
     }
   }
 }

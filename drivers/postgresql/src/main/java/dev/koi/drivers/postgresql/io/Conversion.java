@@ -5,6 +5,7 @@ import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Locks;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.postgresql.facts.ControlData;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
@@ -80,6 +81,14 @@ public final class Conversion {
     if (!new DataDirectory(old).isUsable() || !new Server(old).processes().isEmpty()) {
       throw new Failure(old.data() + " is not the complete data of a stopped server.");
     }
+    DataDirectory data = new DataDirectory(old);
+    if (!data.slots(true).isEmpty() || !Disk.isEmpty(old.data("pg_tblspc"))) {
+      throw new Failure("A logical slot or a tablespace was created after the check.");
+    }
+    // A server without an archiver may delete what a return to the old version must still archive.
+    ControlData control = data.control();
+    new WalArchive(old)
+        .spoolUnarchived(new Positions(old).readFinalAgain(control), control.segments());
     if (!next.has(Marker.INITIALIZED)) {
       initialize(successor, tool);
     }

@@ -53,6 +53,7 @@ final class PgUpgrade implements AutoCloseable {
         "data_directory=" + directory,
         "wal_log_hints=on", // pg_rewind needs it after the conversion is undone
         "archive_mode=off",
+        "max_worker_processes=0", // an extension's worker would write to the shared files
         "synchronous_standby_names=",
         "default_transaction_read_only=off",
         "statement_timeout=0",

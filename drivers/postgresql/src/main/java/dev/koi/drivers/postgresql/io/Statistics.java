@@ -2,7 +2,7 @@ package dev.koi.drivers.postgresql.io;
 
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.postgresql.facts.Postmaster;
-import java.util.List;
+import java.util.Optional;
 
 /**
  * Gives the planner its statistics after an upgrade. pg_upgrade carries most over from version 18
@@ -23,12 +23,11 @@ public record Statistics(Instance pg) {
     }
   }
 
-  public void complete() {
+  /** Returns why it failed. No version carries over the counters that start autovacuum. */
+  public Optional<String> complete() {
     pg.out().progress("updating the statistics");
-    analyze("")
-        .addAll(pg.dataVersion() < 18 ? List.of() : List.of("--missing-stats-only"))
-        .run()
-        .orFail("Cannot update the statistics. Run `vacuumdb --all --analyze-only`.");
+    Command.Result result = analyze("").run();
+    return result.ok() ? Optional.empty() : Optional.of(Psql.cause(result));
   }
 
   /** It waits for no standby, since there is none yet. */

@@ -168,6 +168,7 @@ public record Successor(Instance old, Instance next, long from, long to) {
       rewritePaths(config);
       flush(config);
       Disk.sync(Disk.parent(config), Disk.parent(Disk.parent(config)));
+      new Configuration(old).disableAutostart(); // koi's block of its unit ends with the revision
     }
   }
 

@@ -20,6 +20,8 @@ public final class UpgradeRules {
 
   private static final long LARGE_OBJECTS_PER_SECOND = 2000;
 
+  private static final long QUERY_WAIT_SECONDS = 120;
+
   /** pg_upgrade passes the paths to a shell without quoting them. */
   private static final Pattern PLAIN_PATH = Pattern.compile("[\\w/.+@:,=-]+");
 
@@ -27,7 +29,9 @@ public final class UpgradeRules {
       Pattern.compile(
           "base|global|log|PG_VERSION|current_logfiles|tablespace_map.*"
               + "|backup_(label|manifest).*|lost\\+found"
-              + "|postmaster\\..*|koi_.*|.*\\.signal|pg_(?!hba\\.conf|ident\\.conf).*");
+              + "|postmaster\\..*|koi_.*|.*\\.signal"
+              + "|pg_(commit_ts|dynshmem|log|logical|multixact|notify|replslot|serial|snapshots"
+              + "|stat|stat_tmp|subtrans|tblspc|twophase|upgrade_output\\.d|wal|xact)");
 
   private UpgradeRules() {}
 
@@ -115,8 +119,38 @@ public final class UpgradeRules {
           case "closed" ->
               "pg_upgrade needs to connect to the database %s. Allow that, or drop it."
                   .formatted(name);
+          case "unarchived" ->
+              ("The archive has not accepted %s, and takes no WAL of the old version afterwards."
+                      + " `koi status` says why.")
+                  .formatted(name);
           default -> null;
         });
+  }
+
+  /** What the administrator should know of such a line beforehand; empty if nothing. */
+  public static Optional<String> warning(String fact, boolean converts) {
+    String name = Text.after(fact, " ");
+    return Optional.ofNullable(
+        switch (Text.before(fact, " ")) {
+          case "slot", "physical" ->
+              "the slot %s will be gone, and what reads from it needs a new start".formatted(name);
+          case "collation" ->
+              converts
+                  ? ("the system sorts text by another version than the database %s was built"
+                          + " with; an upgrade rebuilds no index")
+                      .formatted(name)
+                  : null;
+          default -> null;
+        });
+  }
+
+  /** Empty unless a pause of this length would make PgBouncer end its waiting clients. */
+  public static Optional<String> poolerWarning(long pauseSeconds) {
+    return pauseSeconds < QUERY_WAIT_SECONDS / 2
+        ? Optional.empty()
+        : Optional.of(
+            "PgBouncer ends clients that wait longer than its query_wait_timeout, by default %d s"
+                .formatted(QUERY_WAIT_SECONDS));
   }
 
   /** With {@code cloneRate} as the parameter has it, or empty. */

@@ -69,18 +69,35 @@ class UpgradeRulesTest {
                     "koi_promoted",
                     "server.key",
                     "conf.d",
+                    "pg_stat",
+                    "pg_stat_statements.conf",
                     "postgresql.auto.conf",
                     "postmaster.opts")
                 .filter(UpgradeRules::isCarriedOver))
-        .containsExactly("pg_hba.conf", "server.key", "conf.d", "postgresql.auto.conf");
+        .containsExactly(
+            "pg_hba.conf",
+            "server.key",
+            "conf.d",
+            "pg_stat_statements.conf",
+            "postgresql.auto.conf");
   }
 
   @Test
   void whatWouldBeLostIsRefusedByName() {
-    for (String kind : new String[] {"tablespace", "slot", "subscription", "prepared", "closed"}) {
+    for (String kind :
+        new String[] {"tablespace", "slot", "subscription", "prepared", "closed", "unarchived"}) {
       assertThat(UpgradeRules.obstacle(kind + " a name").orElseThrow()).contains("a name");
     }
     assertThat(UpgradeRules.obstacle("database slot")).isEmpty();
+  }
+
+  @Test
+  void slotsThatAreNotRefusedAndALongPauseGetAWarning() {
+    assertThat(UpgradeRules.warning("physical barman", true).orElseThrow()).contains("barman");
+    assertThat(UpgradeRules.warning("slot reader", false).orElseThrow()).contains("reader");
+    assertThat(UpgradeRules.warning("collation shop", false)).isEmpty();
+    assertThat(UpgradeRules.poolerWarning(10)).isEmpty();
+    assertThat(UpgradeRules.poolerWarning(90)).isPresent();
   }
 
   @Test
