@@ -29,11 +29,19 @@ locks_data() {
   grep -q " $1 $(printf %02x:%02x "${device%:*}" "${device#*:}"):$inode " /proc/locks && lock_holder=$1
 }
 
+# The installation of an older package renames the data directory, also under a running server.
+has_own_options() {
+  arguments=
+  [ "/proc/$1/ns/mnt" -ef /proc/self/ns/mnt ] || return 1
+  { read -r arguments <"/proc/$1/cmdline"; } 2>/dev/null || :
+  case $arguments in *"--defaults-file=$STATE/my.cnf"*) ;; *) return 1 ;; esac
+}
+
 # False for a zombie and for a reused pid. The working directory of a process with a capability is hidden,
 # and Debian's unit gives the server one.
 is_server_process() {
   if [ -e "/proc/$1/cwd" ]; then
-    [ "/proc/$1/cwd" -ef "$MARIADB_DATA" ] && has_server_name "$1"
+    has_server_name "$1" && { [ "/proc/$1/cwd" -ef "$MARIADB_DATA" ] || has_own_options "$1"; }
   else
     kill -0 "$1" 2>/dev/null && has_server_name "$1" && locks_data "$1"
   fi

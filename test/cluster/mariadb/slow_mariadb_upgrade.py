@@ -93,7 +93,7 @@ class CommandTest(UpgradeCase):
         self.survive("drill", lambda: self.assertIn("restore", self.koi(drill, on=self.primary)))
 
 
-class CrashTest(UpgradeCase):
+class CrashCase(UpgradeCase):
     def upgrading(self):
         for name in self.site.data_nodes:
             marker = self.site.data(name) / "koi_version"
@@ -101,6 +101,8 @@ class CrashTest(UpgradeCase):
                 return name
         return None
 
+
+class CrashTest(CrashCase):
     def test_a_standby_and_the_master_lose_power_while_tables_are_upgraded(self):
         site = self.site
         self.install(NEW, *site.data_nodes)
@@ -111,6 +113,32 @@ class CrashTest(UpgradeCase):
         site.power_on()
         self.eventually(lambda: self.upgrading() not in (None, first), "the next one does", 300)
         self.survive("master", lambda: site.power_off(self.primary))
+        self.eventually(lambda: self.history() and not self.is_rolling(), "the roll-out ends", 400)
+        site.await_replicating()
+        self.assert_upgraded()
+
+
+class LateCrashTest(CrashCase):
+    def test_the_leader_loses_power_and_then_the_new_master_while_the_former_one_is_upgraded(self):
+        site, first = self.site, self.primary
+        leader = next(name for name in site.data_nodes if name != first)
+        if site["a"].status()["leader"] != leader:
+            self.koi(f"koi member transfer {leader}")
+        self.install(NEW, *site.data_nodes)
+        self.koi(f"koi replica upgrade --to {NEW} --yes --no-wait")
+        self.eventually(self.upgrading, "a standby upgrades its tables", 300)
+        site.power_off(leader)
+        site.await_writes()
+        site.power_on()
+
+        def is_last_step():
+            if self.upgrading() != first and self.history() and not self.is_rolling():
+                site[first].koi("replica", "upgrade", "--to", NEW, "--yes", "--no-wait")
+            return self.upgrading() == first
+
+        self.eventually(is_last_step, "the former master upgrades its tables", 400)
+        site.power_off(site[first].status()["groups"][0]["master"])
+        site.power_on()
         self.eventually(lambda: self.history() and not self.is_rolling(), "the roll-out ends", 400)
         site.await_replicating()
         self.assert_upgraded()

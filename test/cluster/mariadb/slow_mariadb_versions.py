@@ -2,6 +2,7 @@
 
 import shutil
 import time
+from pathlib import Path
 
 from mariadb_scripts import PATIENCE, SMALL, ScriptsCase
 
@@ -79,6 +80,37 @@ class VersionsTest(ScriptsCase):
             self.assertEqual([], node.set_aside())
             self.assertEqual(b.position("monitor"), node.position("monitor"))
 
+    def test_versioned_rows_of_an_old_log_stay_current_on_a_node_that_was_away(self):
+        a, b, c = self.a, self.b, self.c
+        self.form(b, c)
+        a.sql("CREATE TABLE app.history (n int) WITH SYSTEM VERSIONING", "INSERT INTO app.history SET n = 1")
+        c.await_answer("SELECT @@gtid_slave_pos", a.sql("SELECT @@gtid_binlog_pos"))
+        c.run("./stop")
+        a.sql("INSERT INTO app.history SET n = 10")
+        b.await_answer("SELECT @@gtid_slave_pos", a.sql("SELECT @@gtid_binlog_pos"))
+        b.sql("STOP SLAVE SQL_THREAD")
+        a.sql("INSERT INTO app.history SET n = 100")
+        a.demote("move")
+        self.restart(b, NEW)
+        b.position()
+        b.promote()
+        b.insert(2)
+        self.assertEqual("111", b.sql("SELECT SUM(n) FROM app.history"))
+        for node in (a, c):
+            self.restart(node, NEW)
+            node.follow(b)
+            node.await_rows("1 2")
+            self.assertEqual("111", node.sql("SELECT SUM(n) FROM app.history"))
+        self.assertEqual([], a.set_aside())
+
+    def test_demote_stops_a_server_whose_directory_a_package_has_moved(self):
+        a = self.a
+        self.form()
+        server = Path("/proc", (a.state / "pid").read_text().strip())
+        a.data.rename(a.data.with_name("mysql-11.8"))
+        a.demote("failure")
+        demo.await_that(lambda: not (server / "cwd").exists(), 10, "the server has ended", 0.1)
+
     def test_master_shuts_down_cleanly_and_a_receiver_leaves_it_when_it_returns_newer(self):
         a, b = self.a, self.b
         self.form(b)
@@ -139,7 +171,9 @@ class VersionsTest(ScriptsCase):
         self.form(b)
         b.await_rows("1")
         self.assert_version(NEW, b)
+        a.sql("CREATE TABLE app.history (n int) WITH SYSTEM VERSIONING")
         a.run("./backup")
+        a.sql("INSERT INTO app.history SET n = 1", "UPDATE app.history SET n = 2")
         install(a.prefix, NEW)
         time.sleep(1)  # a backup is named by its second
         self.assertIn(f"does not work with a server of version {OLD}", a.run("./backup", code=1))
@@ -149,8 +183,11 @@ class VersionsTest(ScriptsCase):
         b.promote()
         b.insert(3)
         b.run("./restore", KOI_RESTORE="check", KOI_RESTORE_TO="latest")
-        query = f"SELECT ({ROWS}) = 3 AND ({UPGRADED})"
+        query = f"SELECT ({ROWS}) = 3 AND ({UPGRADED}) AND (SELECT SUM(n) FROM app.history) = 2"
         b.run("./copy", KOI_COPY="verify", KOI_RESTORE_TO="latest", KOI_DRILL_QUERY=query)
+        install(a.prefix, OLD)
+        said = a.run("./copy", code=1, KOI_COPY="verify", KOI_RESTORE_TO="latest")
+        self.assertIn(f"MariaDB {OLD} cannot apply the log of version {NEW}", said)
 
     def test_check_refuses_what_would_not_start_and_names_changed_defaults(self):
         a = self.a
@@ -161,6 +198,13 @@ class VersionsTest(ScriptsCase):
         before = a.options.read_text()
         a.options.write_text(before + "max_tmp_tables = 3\n")
         self.assertIn("unknown variable 'max_tmp_tables=3'", self.check(a, code=1))
+        a.run("./stop")
+        a.run("./start")
+        self.assertIn("max_tmp_tables", a.promote(code=1))
+        a.options.write_text(before)
+        self.restart(a, OLD)  # The newer server has not opened the data.
+        a.promote()
+        install(a.prefix, NEW)
         a.options.write_text(before + "innodb_defragment = 1\n")
         said = self.check(a)
         self.assertIn(f"KOI_UPGRADE node-by-node {OLD}", said)

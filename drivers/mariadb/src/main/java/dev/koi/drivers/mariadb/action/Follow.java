@@ -12,6 +12,7 @@ import dev.koi.drivers.mariadb.facts.Version;
 import dev.koi.drivers.mariadb.io.Cloner;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.DataDirectory;
+import dev.koi.drivers.mariadb.io.DataUpgrade;
 import dev.koi.drivers.mariadb.io.FormerDirectories;
 import dev.koi.drivers.mariadb.io.History;
 import dev.koi.drivers.mariadb.io.Instance;
@@ -58,14 +59,22 @@ public final class Follow {
       server.stop();
       data.finishInstalling();
     }
-    matchVersion();
-    RejoinPlan plan = plan();
+    Version theirs = master.version(10);
+    matchVersion(theirs);
+    follow(theirs);
+    if (theirs.hasLongTimestamps()) {
+      db.clear(Marker.KOI_SHORT_TIMESTAMPS);
+    }
+  }
+
+  private void follow(Version theirs) {
+    RejoinPlan plan = plan(theirs);
     if (plan.step() == RejoinPlan.Step.RECOVER) {
-      plan = recover(plan);
+      plan = recover(plan, theirs);
     }
     if (plan == RejoinPlan.WITHIN_HISTORY && !server.isReady()) {
       new Starter(db).start();
-      plan = plan(); // recovery may have finished DDL that the log did not have
+      plan = plan(theirs); // recovery may have finished DDL that the log did not have
     }
     if (plan.step() == RejoinPlan.Step.REFUSE) {
       throw new Failure(
@@ -88,8 +97,7 @@ public final class Follow {
   }
 
   /** MariaDB cannot replicate or copy from a newer major version. SAFETY Q11. */
-  private void matchVersion() {
-    Version theirs = master.version(10);
+  private void matchVersion(Version theirs) {
     Version running = server.currentVersion();
     if (!running.isOlderThan(theirs)) {
       return; // whatever is installed meanwhile
@@ -109,7 +117,7 @@ public final class Follow {
     server.stop();
   }
 
-  private RejoinPlan plan() {
+  private RejoinPlan plan(Version theirs) {
     if (server.isReady()) {
       try (Connection session = server.connect()) {
         new Replication(db, session).endReceiver();
@@ -117,7 +125,7 @@ public final class Follow {
       }
     }
     // The master is asked last, so that it has whatever this node has received from it.
-    LocalData local = survey();
+    LocalData local = survey(theirs);
     MasterFacts facts = master.facts();
     RejoinPlan plan = RejoinPlanner.plan(local, facts, db.call().flag("KOI_KEEP_DATA"));
     if (plan == RejoinPlan.GIVEN_UP && !HistoryRules.hasGapAfter(local.state(), facts.state())) {
@@ -128,7 +136,7 @@ public final class Follow {
     return plan;
   }
 
-  private LocalData survey() {
+  private LocalData survey(Version theirs) {
     Set<LocalData.Trait> traits = EnumSet.noneOf(LocalData.Trait.class);
     if (!data.isUsed()) {
       return new LocalData(GtidState.EMPTY, traits);
@@ -157,6 +165,8 @@ public final class Follow {
             data.hasOnlyRecoveryWrites(state),
             LocalData.Trait.HANDED_BACK,
             db.has(Marker.KOI_HANDED_BACK) || db.has(Marker.KOI_OUTDATED),
+            LocalData.Trait.SHORT_TIMESTAMPS,
+            theirs.hasLongTimestamps() && new DataUpgrade(db, db.data()).hasShortTimestamps(),
             LocalData.Trait.REINIT,
             db.has(Marker.REINIT))
         .forEach(
@@ -184,7 +194,7 @@ public final class Follow {
     }
   }
 
-  private RejoinPlan recover(RejoinPlan plan) {
+  private RejoinPlan recover(RejoinPlan plan, Version theirs) {
     db.out().line("Rolling back, because " + plan.reason());
     server.stop();
     db.set(Marker.KOI_BEHIND);
@@ -194,7 +204,7 @@ public final class Follow {
       db.out().line(e.text()); // as after DDL, which it cannot roll back
       return RejoinPlan.AHEAD;
     }
-    return plan();
+    return plan(theirs);
   }
 
   private void replace(RejoinPlan plan) {

@@ -25,6 +25,8 @@ public record LocalData(GtidState state, Set<Trait> traits) {
     INCOMPLETE,
     /** It may have writes of its own that its GTIDs do not show. */
     HIDDEN_WRITES,
+    /** The master has longer timestamps than every master that it has followed. */
+    SHORT_TIMESTAMPS,
     /** The administrator has ordered a new copy. */
     REINIT
   }

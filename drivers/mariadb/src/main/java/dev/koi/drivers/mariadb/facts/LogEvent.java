@@ -57,6 +57,11 @@ public final class LogEvent {
     return bytes.get(bytes.limit() - CHECKSUM_BYTES - 1) & 0xff;
   }
 
+  /** Of an event that describes the format: the server that has written the file. */
+  public Version writer() {
+    return Version.ofProgram(" " + UTF_8.decode(bytes.slice(HEADER_BYTES + 2, 50)));
+  }
+
   public boolean beginsTransaction() {
     return type() == GTID;
   }

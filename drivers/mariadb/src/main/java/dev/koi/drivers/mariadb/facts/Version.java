@@ -40,6 +40,11 @@ public record Version(int major, int minor) {
     return new Version(Integer.parseInt(found.group(1)), Integer.parseInt(found.group(2)));
   }
 
+  /** From 11.5 on, the current rows of a system-versioned table end in 2106 instead of 2038. */
+  public boolean hasLongTimestamps() {
+    return !isOlderThan(new Version(11, 5));
+  }
+
   public boolean isOlderThan(Version other) {
     return major < other.major || (major == other.major && minor < other.minor);
   }

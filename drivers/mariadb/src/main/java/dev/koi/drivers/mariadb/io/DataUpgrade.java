@@ -28,8 +28,18 @@ public record DataUpgrade(Instance db, Path data) {
         Files.exists(definition) ? Version.ofDefinition(Disk.bytes(definition)) : Optional.empty());
   }
 
-  /** Comes before each start of a server. It fails if the installed one is older than the data. */
-  void admitServer() {
+  /** Whether all masters of this data so far have had 32-bit timestamps. */
+  public boolean hasShortTimestamps() {
+    return Files.exists(Marker.KOI_SHORT_TIMESTAMPS.in(data))
+        || version().filter(one -> !one.version().hasLongTimestamps()).isPresent();
+  }
+
+  /**
+   * Comes before each start of a server. It fails if the installed one is older than the data.
+   *
+   * @param beforeUpgrade may fail while the older server can still open the data
+   */
+  void admitServer(Runnable beforeUpgrade) {
     Optional<DataVersion> found = version();
     if (found.isEmpty()) {
       return;
@@ -41,6 +51,10 @@ public record DataUpgrade(Instance db, Path data) {
     }
     if (opening == VersionRules.Opening.UPGRADE) {
       new Programs(db).requireTool(TOOL, program);
+      beforeUpgrade.run();
+      if (hasShortTimestamps()) {
+        Instance.store(Marker.KOI_SHORT_TIMESTAMPS.in(data), "");
+      }
       store(new DataVersion(program, false));
     }
   }
@@ -87,10 +101,11 @@ public record DataUpgrade(Instance db, Path data) {
             .observed(
                 _ -> progress.accept(work + ": " + Processes.cpuMillis(serverPid) / 1000 + " s"))
             .runInto(log);
-    if (!succeeded) {
-      throw new Failure(
-          "%s failed: %s (see %s)"
-              .formatted(TOOL, BackupTool.cause(Text.lines(Disk.read(log))), log));
+    List<String> lines = Text.lines(Disk.read(log));
+    Optional<String> cause =
+        succeeded ? VersionRules.failedRebuild(lines) : Optional.of(BackupTool.cause(lines));
+    if (cause.isPresent()) {
+      throw new Failure("%s failed: %s (see %s)".formatted(TOOL, cause.get(), log));
     }
   }
 

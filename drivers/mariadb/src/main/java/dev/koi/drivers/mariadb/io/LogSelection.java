@@ -6,6 +6,7 @@ import dev.koi.drivers.kit.policy.DiskLevel;
 import dev.koi.drivers.mariadb.facts.ArchivedTerm;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.Transactions;
+import dev.koi.drivers.mariadb.facts.Version;
 import dev.koi.drivers.mariadb.plan.OptionFile;
 import dev.koi.drivers.mariadb.plan.RestorePlan;
 import java.nio.file.Path;
@@ -68,6 +69,7 @@ final class LogSelection {
   private void takeFrom(Path file) {
     long[] range = {0, 0};
     long[] formatEnd = {0};
+    GtidState before = held;
     Transactions transactions =
         new Transactions(
             next -> {
@@ -89,6 +91,15 @@ final class LogSelection {
         });
     if (range[1] == 0) {
       return;
+    }
+    // SAFETY Q11
+    Version writer = LogFile.firstEvents(file, 1).getFirst().writer();
+    Version program = new Programs(db).server();
+    if (program.isOlderThan(writer)) {
+      throw new Failure(
+          ("MariaDB %s cannot apply the log of version %s. Install that, or restore with"
+                  + " --to-position %s.")
+              .formatted(program, writer, before.tips().text()));
     }
     if (!DiskLevel.of(data.toFile().getUsableSpace(), data.toFile().getTotalSpace(), false)
         .hasRoom()) {

@@ -87,6 +87,8 @@ public enum Marker {
   KOI_OUTDATED,
   /** Its {@code DataVersion}, once a newer server than that of its system tables has opened it. */
   KOI_VERSION,
+  /** It was upgraded from 32-bit timestamps, and has had no master with longer ones since. */
+  KOI_SHORT_TIMESTAMPS,
   /** The id of the restore that made it. */
   KOI_RESTORED,
   /** It is about to be set aside, or was: the transactions that the master lacks, for people. */

@@ -83,7 +83,7 @@ public record Restorer(Instance db, RestorePlan plan) {
   /** A backup of an older major version is upgraded first, since later logs may need that. */
   private void upgrade(List<String> lines, Path data, Path work) {
     DataUpgrade upgrade = new DataUpgrade(db, data);
-    upgrade.admitServer();
+    upgrade.admitServer(() -> {});
     if (upgrade.isDue()) {
       try (PrivateServer server = new PrivateServer(db, lines, data, work)) {
         upgrade.run(server.socket(), server.pid(), work);

@@ -131,8 +131,9 @@ public record Starter(Instance db) {
     Configuration configuration = new Configuration(db);
     ServerOptions options = configuration.options();
     DataUpgrade upgrade = new DataUpgrade(db, db.data());
-    upgrade.admitServer();
     configuration.write(configuration.file(), options);
+    upgrade.admitServer(
+        () -> configuration.describe(configuration.file()).orFail("MariaDB refuses the settings."));
     configuration.noteSettings(Marker.SETTINGS_STARTED);
     configuration.noteSettings(Marker.SETTINGS_APPLIED);
     db.note(Marker.OPTIONS_VERSION, OptionFile.VERSION);

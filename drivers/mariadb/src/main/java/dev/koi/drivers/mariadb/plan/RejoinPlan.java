@@ -10,6 +10,7 @@ public enum RejoinPlan {
   LOG_PURGED(Step.REPLACE, "the master no longer has the binary log that it needs"),
   GAP(Step.REPLACE, "the master has commits that are in no binary log"),
   INCOMPLETE(Step.REPLACE, "it may lack commits that the master cannot send again"),
+  OLD_LOG(Step.REPLACE, "it lacks commits that an older major version may have logged"),
   HIDDEN_WRITES(Step.PRESERVE, "its GTIDs no longer say what was written to it"),
   ORDERED(Step.REPLACE, "a new copy was ordered"),
   ORDERED_WITH_WRITES(Step.PRESERVE, "a new copy was ordered"),

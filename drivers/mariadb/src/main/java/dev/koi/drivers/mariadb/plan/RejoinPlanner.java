@@ -81,9 +81,18 @@ public final class RejoinPlanner {
       return RejoinPlan.INCOMPLETE;
     }
     if (isWithin) {
-      return RejoinPlan.WITHIN_HISTORY;
+      // A server converts system-versioned rows by its source's version, and not by the log's.
+      return local.is(LocalData.Trait.SHORT_TIMESTAMPS) && lacksEarlierTerms(local, master)
+          ? RejoinPlan.OLD_LOG
+          : RejoinPlan.WITHIN_HISTORY;
     }
     return local.is(LocalData.Trait.UNRECOVERED) ? RejoinPlan.UNACKNOWLEDGED : RejoinPlan.AHEAD;
+  }
+
+  private static boolean lacksEarlierTerms(LocalData local, MasterFacts master) {
+    List<Gtid> earlier =
+        master.state().entries().stream().filter(one -> one.server() != master.serverId()).toList();
+    return !local.state().reaches(new GtidState(earlier));
   }
 
   /** Unrelated servers often have the same server id, so their GTIDs alone prove nothing. */

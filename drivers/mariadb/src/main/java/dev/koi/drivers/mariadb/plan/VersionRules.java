@@ -41,6 +41,16 @@ public final class VersionRules {
         : Opening.START;
   }
 
+  /** mariadb-upgrade ends with 0 also if it could not rebuild a table, as on a full disk. */
+  public static Optional<String> failedRebuild(List<String> output) {
+    for (int at = 0; at < output.size(); at++) {
+      if (output.get(at).contains("Failed to ALTER TABLE ")) {
+        return Optional.of(String.join(" ", output.subList(at, Math.min(at + 2, output.size()))));
+      }
+    }
+    return Optional.empty();
+  }
+
   /** Why a node with this data and program cannot be upgraded to that version. */
   public static Optional<String> upgradeRefusal(Version data, Version installed, Version wanted) {
     if (wanted.isOlderThan(data)) {

@@ -45,6 +45,8 @@ class RejoinPlannerTest {
             new Case(RejoinPlan.NO_DATA, "", true, ""),
             new Case(RejoinPlan.WITHIN_HISTORY, "0-1-100,0-7-110", true, "USED MEMBER"),
             new Case(RejoinPlan.WITHIN_HISTORY, "0-7-120", false, "USED MEMBER UNRECOVERED"),
+            new Case(RejoinPlan.OLD_LOG, "0-1-100,0-7-119", false, "USED MEMBER SHORT_TIMESTAMPS"),
+            new Case(RejoinPlan.WITHIN_HISTORY, "0-7-120", false, "USED MEMBER SHORT_TIMESTAMPS"),
             new Case(RejoinPlan.UNACKNOWLEDGED, "0-7-121", false, "USED MEMBER UNRECOVERED"),
             new Case(RejoinPlan.GIVEN_UP, "0-7-121", true, "USED MEMBER UNRECOVERED"),
             new Case(RejoinPlan.AHEAD, "0-7-121", false, "USED MEMBER"),

@@ -9,6 +9,7 @@ import dev.koi.drivers.mariadb.facts.ServerOptions;
 import dev.koi.drivers.mariadb.facts.Version;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -43,6 +44,16 @@ class VersionRulesTest {
 
     assertThat(VersionRules.opening(data, Version.parse(program))).isEqualTo(opening);
     assertThat(DataVersion.of(data.text(), Optional.empty())).contains(data);
+  }
+
+  @Test
+  void aTableThatWasNotRebuiltFailsTheUpgrade() {
+    var output =
+        List.of("Repairing tables", "Failed to ALTER TABLE `t` FORCE", "Error: full", "OK");
+
+    assertThat(VersionRules.failedRebuild(output))
+        .contains("Failed to ALTER TABLE `t` FORCE Error: full");
+    assertThat(VersionRules.failedRebuild(List.of("Repairing tables", "app.t OK"))).isEmpty();
   }
 
   @Test
