@@ -14,6 +14,7 @@ import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -101,6 +102,11 @@ class ConversionTest {
       return answer(then -> client.change(request, BUNDLE, then));
     }
 
+    List<String> events() {
+      Response response = answer(then -> client.ask(Request.of(Command.EVENTS), then));
+      return requireNonNull(response.events()).events().stream().map(one -> one.what()).toList();
+    }
+
     Rollout rollout() {
       return requireNonNull(this.<DefinitionLog>answer(client::readLog).rollout());
     }
@@ -173,6 +179,7 @@ class ConversionTest {
     upgrading.cluster.await("the clients are paused", () -> upgrading.probes.clientsPaused);
     assertThat(upgrading.end()).isEqualTo(Rollout.Phase.DONE);
     assertThat(upgrading.cluster.master()).isEqualTo(upgrading.master.name());
+    assertThat(upgrading.events()).contains("promoted").doesNotContain("data-loss-accepted");
   }
 
   @Test

@@ -23,6 +23,7 @@ import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
@@ -66,6 +67,7 @@ public final class Controller {
   /** A new leader does nothing else before its first round has ended, or until then at most. */
   private @Nullable Moment renewsOnlyUntil;
 
+  private Map<GroupName, NodeName> converted = Map.of();
   private Impasse impasse = Impasse.NONE;
   private final LeadYielding yielding = new LeadYielding();
   private GroupScheduler scheduler = new GroupScheduler();
@@ -389,7 +391,7 @@ public final class Controller {
             .forEach(diary::note);
         return;
       }
-      decision.reasons().forEach(diary::note);
+      decision.reasons().stream().filter(one -> !isConversion(one)).forEach(diary::note);
       if (decision.changes().isEmpty()) {
         leaveImpasse(at);
         yieldLead(at);
@@ -401,6 +403,17 @@ public final class Controller {
   }
 
   /** Whether it proposed to end a maintenance whose time is over. */
+  /** Names the node whose data an upgrade is converting. */
+  public void converted(Map<GroupName, NodeName> nodes) {
+    converted = nodes;
+  }
+
+  /** Its grant needs consent, and yet loses nothing (SAFETY D12). */
+  private boolean isConversion(ElectorReason reason) {
+    return reason instanceof ElectorReason.LossAccepted loss
+        && state.heard().nameOf(loss.to(), state.agreed()).equals(converted.get(loss.group()));
+  }
+
   private boolean endTimedMaintenance(Situation at) {
     boolean proposed = false;
     for (MaintenanceTimers.Expiry expiry : maintenanceTimers.expired(at)) {

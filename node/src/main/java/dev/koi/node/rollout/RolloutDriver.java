@@ -6,6 +6,7 @@ import dev.koi.core.elector.Situation;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.DrillAdmission;
@@ -88,6 +89,7 @@ final class RolloutDriver {
   boolean step(Situation at) {
     DefinitionLog log = store.log();
     Target target = log.target();
+    controller.converted(target == null ? Map.of() : converted(target.operation()));
     if (target == null) {
       boolean busy = endOperation(at);
       return releaseHolds(log, at) || busy;
@@ -122,6 +124,12 @@ final class RolloutDriver {
       }
     }
     return current.channels.send(at.now()) || !finished || log.isRollingOut();
+  }
+
+  private static Map<GroupName, NodeName> converted(@Nullable Operation operation) {
+    return operation != null && operation.converts() && operation.node() != null
+        ? Map.of(Objects.requireNonNull(operation.group()), operation.node())
+        : Map.of();
   }
 
   /**
