@@ -192,7 +192,8 @@ class UsersUnitsTest(BlocksCase):
         b.run("systemctl start made && systemctl is-active made")
         a.run("koi maintenance off")
         eventually(lambda: not succeeds(b, "systemctl is-active made"), "koi stops it")
-        self.assert_refused(b, "made")
+        # A start that meets koi's stop is cancelled.
+        eventually(lambda: "Assertion failed" in b.attempt("systemctl start made").stdout, "it is refused")
 
     def check_killed_daemon(self, a: Container, b: Container) -> None:
         self.move(b)
@@ -299,7 +300,8 @@ systemctl stop nginx haproxy && systemctl enable redis-server""")
             self.assertEqual("9MB\n", sql(b, "SHOW work_mem"))
             b.run("systemctl restart postgresql")
             eventually(lambda: sql(b, STARTED) not in ("", before), "it has restarted")
-            self.assertEqual("", b.run("systemctl list-units --failed -q 'postgresql*'"))
+            failed = "systemctl list-units --failed -q 'postgresql*'"
+            eventually(lambda: b.run(failed) == "", "no unit is listed as failed", 120)
             self.assertRegex(b.run("pg_lsclusters"), r"main +5432 online")
 
         before = sql(a, STARTED)
@@ -337,7 +339,10 @@ systemctl stop nginx haproxy && systemctl enable redis-server""")
         a.run("systemctl disable koinode")
         reboot(a)
         self.assertFalse(succeeds(a, "pgrep mariadbd"))
-        a.run("systemctl start koinode")
+        a.run("mkdir removed && mv /lib/systemd/system/{mariadb,mysql,mysqld}.service removed")
+        a.run("systemctl daemon-reload && systemctl start koinode && koi status --wait 2m || :")
+        a.run("mv removed/* /lib/systemd/system && systemctl daemon-reload")  # as a new package does
+        self.assert_skipped(a, "mariadb", "this-database-itself")
         eventually(lambda: succeeds(a, "koi service hand-back mariadb --yes"), "the hand-back")
         self.assertEqual(
             ["disabled", "enabled"], a.run("systemctl is-enabled mariadb mariadb-standalone").split()

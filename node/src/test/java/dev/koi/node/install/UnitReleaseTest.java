@@ -36,6 +36,6 @@ class UnitReleaseTest {
   }
 
   private static UnitFacts unit(String id, String state) {
-    return new UnitFacts(id, true, state, true, List.of(), List.of());
+    return new UnitFacts(id, true, false, state, true, List.of(), List.of());
   }
 }

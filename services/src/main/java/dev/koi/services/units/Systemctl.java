@@ -30,6 +30,10 @@ public final class Systemctl {
     return state.contains("initializing") || state.contains("starting");
   }
 
+  static void resetFailed(String unit) throws IOException {
+    run("reset-failed", "--", unit);
+  }
+
   static void reload() throws IOException {
     run("daemon-reload");
   }

@@ -57,7 +57,8 @@ public final class UnitBlocks {
   public List<Finding> update(GroupFolders groups) {
     List<Finding> findings = new ArrayList<>();
     List<Path> unknown = new ArrayList<>();
-    List<UnitBlock> blocks = UnitBlock.of(services(groups, unknown, findings));
+    List<ServiceUnits> services = services(groups, unknown, findings);
+    List<UnitBlock> blocks = UnitBlock.of(services);
     Path state = Path.of(groups.configuration().node().stateDir()).toAbsolutePath().normalize();
     for (UnitBlock block : blocks) {
       try {
@@ -67,7 +68,8 @@ public final class UnitBlocks {
       }
     }
     try {
-      removeOthers(blocks.stream().map(UnitBlock::file).toList(), UnitBlock.header(state), unknown);
+      List<Path> wanted = blocks.stream().map(UnitBlock::file).toList();
+      removeOthers(wanted, UnitBlock.header(state), unknown, services);
       if (mustReload) {
         Systemctl.reload();
         mustReload = false;
@@ -124,6 +126,12 @@ public final class UnitBlocks {
       return before.units;
     }
     ServiceUnits units = ServiceUnits.find(group, service.name(), service.path(), options);
+    for (UnitFacts unit : units.units()) {
+      // It has failed because koi stopped its server, and would be listed so until the next boot.
+      if (unit.failed() && units.kind() == ServiceUnits.Kind.DATABASE) {
+        Systemctl.resetFailed(unit.id());
+      }
+    }
     known.put(service.path(), new Known(options, units));
     return units;
   }
@@ -162,12 +170,14 @@ public final class UnitBlocks {
   }
 
   /** Another node on this machine, such as a witness, has another header. */
-  private void removeOthers(List<Path> wanted, String header, List<Path> unknown)
+  private void removeOthers(
+      List<Path> wanted, String header, List<Path> unknown, List<ServiceUnits> services)
       throws IOException {
     for (Path file : installed()) {
       String text = wanted.contains(file) ? "" : read(file);
       if (text.startsWith(header)
-          && unknown.stream().noneMatch(folder -> UnitBlock.isFor(text, folder))) {
+          && unknown.stream().noneMatch(folder -> UnitBlock.isFor(text, folder))
+          && !awaitsPackage(file, text, services)) {
         Files.delete(file);
         mustReload = true;
         Path folder = file.resolveSibling("");
@@ -176,6 +186,16 @@ public final class UnitBlocks {
         }
       }
     }
+  }
+
+  /** A database's package starts its unit as soon as it is installed again. */
+  private static boolean awaitsPackage(Path dropIn, String text, List<ServiceUnits> services)
+      throws IOException {
+    String unit = dropIn.getName(dropIn.getNameCount() - 2).toString().replaceFirst("\\.d$", "");
+    return services.stream()
+            .filter(one -> one.kind() == ServiceUnits.Kind.DATABASE)
+            .anyMatch(one -> UnitBlock.isFor(text, one.folder()))
+        && !Systemctl.show(unit).loaded();
   }
 
   private static List<Path> installed() throws IOException {

@@ -9,6 +9,7 @@ import java.util.stream.Stream;
  * What systemd says about a unit.
  *
  * @param id its real name, also if it was asked for by an alias
+ * @param failed whether systemd lists it as failed
  * @param fileState as {@code systemctl is-enabled} prints it
  * @param wanted whether another unit, such as a target of the boot, would start it
  * @param related its socket, timer and path units, what those start, and its parts
@@ -17,6 +18,7 @@ import java.util.stream.Stream;
 public record UnitFacts(
     String id,
     boolean loaded,
+    boolean failed,
     String fileState,
     boolean wanted,
     List<String> related,
@@ -24,7 +26,7 @@ public record UnitFacts(
 
   static final String PROPERTIES =
       "Id,LoadState,UnitFileState,WantedBy,RequiredBy,TriggeredBy,Triggers,Accept,ConsistsOf,"
-          + "DropInPaths";
+          + "DropInPaths,ActiveState";
 
   /** From the output of {@code systemctl show} for the unit of this name. */
   static UnitFacts parse(String name, List<String> lines) {
@@ -39,6 +41,7 @@ public record UnitFacts(
     return new UnitFacts(
         ids.isEmpty() ? name : ids.getFirst(),
         "loaded".equals(shown.get("LoadState")),
+        "failed".equals(shown.get("ActiveState")),
         shown.getOrDefault("UnitFileState", ""),
         !words(shown, "WantedBy", "RequiredBy", "TriggeredBy").isEmpty(),
         words(shown, "TriggeredBy", triggers, "ConsistsOf"),
