@@ -52,17 +52,25 @@ static pid_t find_daemon(void) {
   return pid > 0 && read_process(pid, &p) == 1 && p.lives && strcmp(p.name, "dockerd") == 0 ? pid : 0;
 }
 
+/* Copies the value of an option of the running dockerd, if it has that. */
+static void copy_option(const char *option, char value[static PATH_MAX]) {
+  char path[32], line[4096];
+  snprintf(path, sizeof path, "/proc/%d/cmdline", (int) find_daemon());
+  size_t length = read_text(path, line, sizeof line), skip = strlen(option) + 1;
+  for (const char *word = line; word + skip < line + length; word += strlen(word) + 1) {
+    /* after `=`, or the next word */
+    if (strncmp(word, option, skip - 1) == 0) snprintf(value, PATH_MAX, "%s", word + skip);
+  }
+}
+
 static void find_data_root(char root[static PATH_MAX]) {
-  char *settings = read_file("/etc/docker", "daemon.json"), path[32], line[4096];
+  char file[PATH_MAX] = "/etc/docker/daemon.json";
+  copy_option("--config-file", file);
+  char *settings = read_file("", file);
   strcpy(root, "/var/lib/docker");
   copy_value(settings, "\"data-root\"", root, PATH_MAX);
   free(settings);
-  snprintf(path, sizeof path, "/proc/%d/cmdline", (int) find_daemon());
-  size_t length = read_text(path, line, sizeof line);
-  for (const char *word = line; word < line + length; word += strlen(word) + 1) {
-    bool has_value = strncmp(word, "--data-root", 11) == 0 && word + 12 < line + length;
-    if (has_value) snprintf(root, PATH_MAX, "%s", word + 12); /* after `=`, or the next word */
-  }
+  copy_option("--data-root", root);
 }
 
 /* Returns whether it or one below it has a process. */
@@ -105,7 +113,10 @@ static bool read_container(const char *folder, const char *wanted, struct contai
   const char *name = config == NULL ? NULL : strstr(config, "\"Name\":\"/");
   name = name == NULL ? "" : strchr(name, '/') + 1;
   snprintf(found->name, sizeof found->name, "%.*s", (int) strcspn(name, "\""), name);
-  copy_value(config, "\"com.docker.compose.project\"", project, sizeof project);
+  /* An image that Compose has built passes the project's label on to any container, but not this one. */
+  if (config != NULL && strstr(config, "\"com.docker.compose.config-hash\"") != NULL) {
+    copy_value(config, "\"com.docker.compose.project\"", project, sizeof project);
+  }
   free(config);
   if (strcmp(found->name, wanted) != 0 && strcmp(project, wanted) != 0) return false;
   char *host = read_file(folder, "hostconfig.json");
@@ -115,24 +126,35 @@ static bool read_container(const char *folder, const char *wanted, struct contai
   return true;
 }
 
-static struct containers visit_containers(const char *name, bool kills) {
-  char root[PATH_MAX], parent[PATH_MAX], path[PATH_MAX];
-  struct containers all = {0};
-  find_data_root(root);
+static void add_containers(const char *root, const char *name, struct containers *all) {
+  char parent[PATH_MAX], path[PATH_MAX];
   DIR *folder = join(parent, root, "containers") ? opendir(parent) : NULL;
   if (folder == NULL && errno != ENOENT) die("read Docker's containers");
-  if (folder == NULL) return all;
+  if (folder == NULL) return;
   for (const struct dirent *entry; (entry = readdir(folder)) != NULL;) {
     struct container found = {0};
     if (strlen(entry->d_name) != CONTAINER_ID_LENGTH || !join(path, parent, entry->d_name)) continue;
     if (!read_container(path, name, &found)) continue;
     memcpy(found.id, entry->d_name, CONTAINER_ID_LENGTH);
-    struct container *more = reallocarray(all.items, all.count + 1, sizeof found);
+    struct container *more = reallocarray(all->items, all->count + 1, sizeof found);
     if (more == NULL) die("list Docker's containers");
-    all.items = more;
-    all.items[all.count++] = found;
+    all->items = more;
+    all->items[all->count++] = found;
   }
   closedir(folder);
+}
+
+static struct containers visit_containers(const char *name, bool kills) {
+  char root[PATH_MAX], path[PATH_MAX];
+  struct containers all = {0};
+  find_data_root(root);
+  add_containers(root, name, &all);
+  DIR *folder = opendir(root); /* With userns-remap, the data is in a folder named UID.GID. */
+  for (const struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;) {
+    bool is_remapped = entry->d_name[0] != '.' && entry->d_name[strspn(entry->d_name, "0123456789.")] == 0;
+    if (is_remapped && join(path, root, entry->d_name)) add_containers(path, name, &all);
+  }
+  if (folder != NULL) closedir(folder);
   if (all.count > 0) search_cgroups(cgroup_hierarchy(), &all, kills, 0);
   return all;
 }

@@ -73,14 +73,18 @@ struct scan {
   uint64_t oldest; /* when the oldest process began */
 };
 
-/* With `--cgroups=split`, as in a Quadlet, Podman keeps the container in the unit's cgroup. */
+/* With `--cgroups=split`, as in a Quadlet, Podman keeps the container in the unit's cgroup. The last value
+   counts. */
 static bool keeps_container_in_unit(pid_t pid) {
-  static const char one_word[] = "\0--cgroups=split", two_words[] = "\0--cgroups\0split";
   char path[32], line[16384];
   snprintf(path, sizeof path, "/proc/%d/cmdline", pid);
   size_t length = read_text(path, line, sizeof line);
-  return memmem(line, length, one_word, sizeof one_word) != NULL
-      || memmem(line, length, two_words, sizeof two_words) != NULL;
+  bool split = false;
+  for (const char *word = line; word + 10 < line + length; word += strlen(word) + 1) {
+    bool is_option = strncmp(word, "--cgroups", 9) == 0 && (word[9] == '=' || word[9] == 0);
+    if (is_option) split = strcmp(word + 10, "split") == 0; /* after `=`, or the next word */
+  }
+  return split;
 }
 
 static bool is_client(pid_t pid, const struct process *p) {

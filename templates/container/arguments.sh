@@ -65,6 +65,18 @@ copy_files() {
   done < <(setting_values volume)
 }
 
+# Podman creates no source of a volume, and a new file system of the group has none. Elsewhere a missing one
+# may be on a file system that is not mounted.
+make_volumes() {
+  local value above
+  while IFS= read -r value; do
+    value=${value%%:*} above=${value%%:*}
+    [[ $value == /* && ! -e $value ]] || continue
+    while [[ -n $above && ! -e $above ]]; do above=${above%/*}; done
+    [[ -z $above ]] || ! mountpoint -q -- "$above" || mkdir -p -- "$value" || exit 1
+  done < <(setting_values volume)
+}
+
 check_options() {
   local options option
   split_words options "${CONTAINER_OPTIONS:-}"

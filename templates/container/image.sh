@@ -10,10 +10,11 @@ engine() {
   timeout --foreground --signal KILL "$ENGINE_SECONDS" podman "$@" </dev/null
 }
 
-# Podman's last line has the cause, after a chain of its own steps.
+# The cause is in Podman's last error, which may be followed by a hint, or else in its last line.
 last_error() {
-  local line=${1##*$'\n'}
-  line=${line#Error: }
+  local line=$'\n'$1
+  [[ $line == *$'\nError: '* ]] && line=${line##*$'\nError: '} || line=${line##*$'\n'}
+  line=${line%%$'\n'*}
   printf '%s\n' "${line:-Podman does not answer}"
 }
 
@@ -56,7 +57,7 @@ read_image() {
   health_interval=$((health_interval < 2 ? 2 : health_interval))
   health_timeout=$((timeout ? (timeout + second - 1) / second : 30))
   health_retries=$((retries ? retries : 3))
-  health_start_period=$((period / second))
+  health_start_period=${CONTAINER_START_SECONDS:-$((period / second))}
 }
 
 # download REFERENCE: a download that outlasts the check goes on, and the next check waits for the same one.
@@ -69,7 +70,7 @@ download() {
   rm "$result"
   # shellcheck disable=SC2016 # the inner shell expands them
   (cd / && setsid --fork flock "$folder/$(sha256sum <<<"$1" | cut -c 1-32)" \
-    sh -c 'podman pull --quiet --retry 1 -- "$0"; echo "exit $?"' "$1" </dev/null >&6 2>&1 6>&- 7<&-)
+    sh -c 'podman pull --quiet -- "$0"; echo "exit $?"' "$1" </dev/null >&6 2>&1 6>&- 7<&-)
   result=
   until result+=$(cat <&7 && echo .) && result=${result%.} && [[ $result =~ exit\ ([0-9]+)$'\n'$ ]]; do
     ((SECONDS < end)) || fail "image: ${1%@*} is still being downloaded. That goes on; repeat the command."

@@ -73,6 +73,7 @@ class TemplateTest(EngineCase):
             (definition("publish 80:http"), "Podman refuses the container: .*port"),
             (definition("options --restart=always"), "could run beside another master's"),
             (definition("options --memory=1g"), "would have no effect"),
+            (definition("options --read-onyl"), "unknown flag: --read-onyl"),
             (definition('command "a | b"'), "needs a shell"),
         ):
             with self.subTest(cause):
@@ -149,6 +150,28 @@ class TemplateTest(EngineCase):
         master.run("podman kill koi-default.app")
         self.site.await_writer(but=master.name)
         self.site.await_ok()
+
+    def test_a_check_that_fails_after_its_time_limit_moves_the_group(self):
+        self.site.apply(definition('health_command "test ! -e /sick || { sleep 2.3; exit 1; }"', "shop:1"))
+        master = self.master()
+        master.run("podman exec koi-default.app touch /sick")
+        self.site.await_writer(but=master.name)
+        self.site.await_ok()
+
+    def test_a_slow_start_a_new_volume_and_a_port_that_a_standby_lacks(self):
+        for machine in self.machines.values():
+            machine.run("mkdir -p /srv/disk && mount -t tmpfs none /srv/disk && mkdir /srv/disk/new")
+            self.addCleanup(machine.run, "umount -l /srv/disk")
+        slow = "start_seconds 30  command \"sh -c 'touch /sick; sleep 8; rm /sick; exec application'\""
+        self.site.apply(definition(f"publish 80:8080  volume /srv/disk/new:/data  {slow}", "shop:1"))
+        self.site.await_ok()
+        standby = self.machines["b" if self.master() is self.a else "a"]
+        standby.run("rmdir /srv/disk/new && systemd-run -u other systemd-socket-activate -l 80 true")
+        self.await_status("DEGRADED", "TCP port 80 is in use", "CONTAINER_PORT_IN_USE")
+        standby.run("systemctl stop other")
+        self.site.await_ok()
+        self.a.run(f"koi move default {standby.name}")
+        standby.run("test -d /srv/disk/new")
 
     def test_an_idle_container_calls_no_podman_and_moves_while_podman_hangs(self):
         self.site.apply(definition("publish 80:8080"))

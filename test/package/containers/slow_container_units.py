@@ -80,7 +80,7 @@ class UnitsTest(EngineCase):
     def test_the_guards_kill_a_container_of_docker_run(self):
         write(self.a, "/root/plain.conf", definition("single"))
         said = self.a.run("koi apply plain.conf --dry-run")
-        self.assertRegex(said, "`leftover docker/NAME`.*class watchdog")
+        self.assertRegex(said, "cannot kill.*`leftover docker/NAME`")
         said = self.apply("single", "leftover docker/single")
         self.assertRegex(said, "two masters.*hangs during a start.*class watchdog")
         self.cut_cable_while_docker_hangs()

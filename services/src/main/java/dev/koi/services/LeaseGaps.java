@@ -49,8 +49,9 @@ public final class LeaseGaps {
   private static final Pattern CONTAINER_CLIENT =
       Pattern.compile("(?<![\\w.-])(docker|docker-compose|podman|nerdctl|ctr)(?=\\s)");
 
-  /** Podman keeps such a container in the unit's cgroup, as it does for a Quadlet. */
-  private static final Pattern IN_UNIT = Pattern.compile("/podman run .*--cgroups[= ]split ");
+  /** Podman keeps such a container in the unit's cgroup. The last value of the option counts. */
+  private static final Pattern IN_UNIT =
+      Pattern.compile("/podman run .*--cgroups[= ]split (?!.*--cgroups[= ])");
 
   /** With these Podman starts a container again, also from outside the unit. */
   private static final Pattern PODMAN_RESTARTS =
@@ -150,9 +151,8 @@ public final class LeaseGaps {
       case ServiceType.Run run
           when onMaster && !namesContainers && runsContainer(String.join(" ", run.command())) ->
           gaps.add(
-              "killing its command does not end the container; use the template container, or run"
-                  + " it as a unit with `type systemd`, and "
-                  + remedy);
+              "killing its command does not end the container; use the template container, or with"
+                  + " Docker name the container with `leftover docker/NAME`");
       case ServiceType.Ocf ocf
           when onMaster || (promotable && options.role() == ServiceRole.ANY) -> {
         ImpliedLeftovers.of(options).stream().limit(1).forEach(leftovers::add);
@@ -254,19 +254,15 @@ public final class LeaseGaps {
     }
     Matcher client = CONTAINER_CLIENT.matcher(start + shown.getOrDefault("ExecStop", ""));
     if (client.find()) {
+      // No class helps: the unit can stop without its container, and then no machine is reset.
+      String gap = unit + " runs a container, which koi cannot kill; ";
       if (!client.group().startsWith("docker")) {
-        return withoutReset(
-            unit
-                + " runs a container, which koi cannot kill, unlike one of a Quadlet or of the"
-                + " template container");
+        return Stream.of(gap + "use the template container, or a Quadlet with its default cgroups");
       }
       // The leftover has a sentence of its own.
       return namesContainers
           ? Stream.empty()
-          : withoutReset(
-              unit
-                  + " runs a container, which koi cannot kill unless the service names it or its"
-                  + " Compose project with `leftover docker/NAME`");
+          : Stream.of(gap + "name it or its Compose project with `leftover docker/NAME`");
     }
     boolean undoneByCommand =
         "oneshot".equals(shown.get("Type")) && !shown.getOrDefault("ExecStop", "").isBlank();

@@ -37,11 +37,11 @@ class LeaseGapsTest {
   }
 
   @Test
-  void aDiskFenceCoversAMountButNoContainer() throws IOException {
+  void aDiskFenceCoversAMountButNoStopCommand() throws IOException {
     Map<String, String> units =
         Map.of(
             "app.target", "ConsistsOf=db.service srv.mount",
-            "db.service", "ExecStart={ argv[]=/usr/bin/docker run db ; }");
+            "db.service", "Type=oneshot\nExecStop={ argv[]=/usr/bin/undo ; }");
     String fenced =
         """
         cluster { electors a }
@@ -52,7 +52,7 @@ class LeaseGapsTest {
     assertThat(gaps(units, fenced))
         .singleElement()
         .asString()
-        .contains("db.service runs a container", "switches the machine off");
+        .contains("what db.service has set up", "switches the machine off");
   }
 
   @Test
@@ -85,10 +85,22 @@ class LeaseGapsTest {
         .singleElement()
         .asString()
         .contains("without koi");
-    assertThat(ofUnit("master", quadlet.formatted("--cgroups=no-conmon")))
+    assertThat(ofUnit("master", quadlet.formatted("--cgroups=split --cgroups=no-conmon")))
         .singleElement()
         .asString()
-        .contains("cannot kill", "class watchdog");
+        .contains("cannot kill", "default cgroups");
+  }
+
+  @Test
+  void noClassEndsAContainerThatOutlivesItsUnit() throws IOException {
+    Map<String, String> units =
+        Map.of(
+            "app.target", "ConsistsOf=db.service", "db.service", "ExecStart=docker compose up -d");
+
+    assertThat(gaps(units, "group default { class watchdog }"))
+        .singleElement()
+        .asString()
+        .contains("docker/NAME");
   }
 
   @Test
