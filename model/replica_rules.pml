@@ -170,8 +170,10 @@ byte lateMembers; byte lateK;
 #endif
 #ifdef MUT_K_RISES_WHILE_UNPROTECTED
 #define D6_PROTECTED true
+#define D6_REPORTS_APPLIED true
 #else
 #define D6_PROTECTED !alarm
+#define D6_REPORTS_APPLIED !UNPROTECTED
 #endif
 #ifdef MUT_REPAIR_ENDS_THE_REPORT
 #define D6_CONFIRMED true

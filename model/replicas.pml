@@ -385,7 +385,7 @@ inline masterStep() {
 #ifndef NO_SYNC
       accepts = named; waitsFor = count;
 #endif
-      applied = D4_AFTER_SYNC; appliedSent = !UNPROTECTED }
+      applied = D4_AFTER_SYNC; appliedSent = D6_REPORTS_APPLIED }
 #ifdef CRASH
   /* It has crashed. It keeps its data, and can prove only an earlier position of its own epoch. */
   :: { !held && promotedAt != 0 && !HAS(answered, master) -> select(choice : 1 .. ENTRIES); skip;
@@ -412,7 +412,7 @@ inline masterStep() {
   :: d_step { acting && lapse == REPAIRED && D6_CONFIRMED -> lapse = OVER }
   /* A report reaches the leader. */
   :: d_step { held && acting -> alarm = UNPROTECTED;
-      appliedSent = appliedSent || (applied != 0 && !UNPROTECTED) }
+      appliedSent = appliedSent || (applied != 0 && D6_REPORTS_APPLIED) }
 #endif
   fi
 }

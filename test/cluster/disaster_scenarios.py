@@ -173,8 +173,8 @@ class DisasterScenarios:
             self.assertEqual([], self.lost_rows(writer, master))
         (group,) = self.site["a"].status()["groups"]
         self.assertEqual(set(MAIN), {each["node"] for each in group["proofs"] if each["state"] == "proven"})
-        self.assertNotIn("Promoted", self.site["d"].said()[since:])
-        self.assertIn("Promoted", self.site[master].said())
+        self.assertNotIn("default: promoting", self.site["d"].said()[since:])
+        self.assertIn("default: promoting", self.site[master].said())
 
     def assert_quick_demotion(self, name):
         """A subclass checks that the server did not wait for the distant node."""
