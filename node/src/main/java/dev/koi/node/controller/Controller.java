@@ -402,7 +402,6 @@ public final class Controller {
     throw new IllegalStateException("the elector's rules disagree about " + state.agreed());
   }
 
-  /** Whether it proposed to end a maintenance whose time is over. */
   /** Names the node whose data an upgrade is converting. */
   public void converted(Map<GroupName, NodeName> nodes) {
     converted = nodes;
@@ -414,6 +413,7 @@ public final class Controller {
         && state.heard().nameOf(loss.to(), state.agreed()).equals(converted.get(loss.group()));
   }
 
+  /** Whether it proposed to end a maintenance whose time is over. */
   private boolean endTimedMaintenance(Situation at) {
     boolean proposed = false;
     for (MaintenanceTimers.Expiry expiry : maintenanceTimers.expired(at)) {
