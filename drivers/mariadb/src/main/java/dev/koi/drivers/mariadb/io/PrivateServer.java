@@ -23,7 +23,7 @@ public final class PrivateServer implements AutoCloseable {
    */
   public PrivateServer(Instance db, List<String> lines, Path data, Path folder) {
     DataUpgrade upgrade = new DataUpgrade(db, data);
-    upgrade.admitServer();
+    upgrade.admitServer(() -> {});
     socket = folder.resolve("private.sock");
     Path pidFile = folder.resolve("private.pid");
     Path init = folder.resolve("private.sql");
