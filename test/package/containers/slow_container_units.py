@@ -109,12 +109,16 @@ class UnitsTest(EngineCase):
     def test_a_restart_policy_is_a_problem_and_a_stray_container_is_stopped(self):
         self.apply("shop", "leftover docker/shop")
         standby = self.machines["b" if self.site.await_writer() == "a" else "a"]
-        stray = f"--name stray --label com.docker.compose.project=shop {IMAGE} sleep 600"
+        project = f"--label com.docker.compose.project=shop {IMAGE} sleep 600"
+        stray = f"--name stray --label com.docker.compose.config-hash=1 {project}"
+        standby.run(f"docker run -d --name other {project}")  # as from an image that Compose has built
+        self.addCleanup(standby.run, "docker rm -f other")
         standby.run(f"docker create --restart=always {stray}")
         self.addCleanup(standby.run, "docker rm -f stray")
         self.await_status("DEGRADED", "restart policy is always", "docker update --restart=no stray")
         standby.run("docker start stray")
-        eventually(lambda: standby.run("docker ps -q") == "", "koi stops the container on the standby")
+        running = "docker ps --format '{{.Names}}'"
+        eventually(lambda: standby.run(running) == "other\n", "koi stops the container on the standby")
         standby.run("docker update --restart=no stray")
         self.site.await_ok()
 
