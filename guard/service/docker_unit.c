@@ -31,6 +31,23 @@ static bool check_containers(const char *name, bool expected) {
   return runs;
 }
 
+int refuse_restart_policies(char **names) {
+  int code = 0;
+  for (char **name = names; *name != NULL; name++) {
+    struct containers all = find_containers(*name);
+    for (size_t i = 0; i < all.count; i++) {
+      const struct container *each = &all.items[i];
+      if (each->restart[0] == 0) continue;
+      fprintf(stderr, "Docker would start the container %s without koi, because its restart policy is %s."
+          " Remove that from the unit or the Compose file, and run `docker update --restart=no %s`\n",
+          each->name, each->restart, each->name);
+      code = 1;
+    }
+    free(all.items);
+  }
+  return code;
+}
+
 int control_unit_with_containers(const struct request *r) {
   int code = control_unit(r);
   const char *given = getenv("KOI_DOCKER");

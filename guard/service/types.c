@@ -55,6 +55,7 @@ int adapt_service(int count, char **words) {
     if (count > 2) fprintf(stderr, "%s\n", words[2]);
     return (int) strtol(words[1], NULL, 10);
   }
+  if (count >= 1 && strcmp(words[0], "restart-policies") == 0) return refuse_restart_policies(words + 1);
   if (count >= 6) {
     struct request r = {words[0], words[2], strtoull(words[1], NULL, 10) * MILLI, words + 5};
     const char *codes = words[3], *type = words[4];

@@ -31,6 +31,9 @@ int control_unit(const struct request *r);
 int control_unit_with_containers(const struct request *r);
 int control_agent(const struct request *r);
 
+/* koi-guard service restart-policies NAME...: fails if a container of Docker has one. */
+int refuse_restart_policies(char **names);
+
 /* Waits for a child: its exit code, or NOT_RUN if a signal ended it. */
 int await_exit(pid_t child, const char *name);
 

@@ -120,7 +120,8 @@ class BlocksCase(MachinesCase):
 
     def assert_skipped(self, machine: Container, unit: str, reason: str) -> None:
         status = machine.attempt(f"systemctl start {unit} && systemctl status {unit}").stdout
-        for words in ("inactive (dead)", "start condition unmet", f"zz-koi-runs-{reason}.conf"):
+        self.assertRegex(status, "start condition unmet|skipped, no trigger condition")
+        for words in ("inactive (dead)", f"zz-koi-runs-{reason}.conf"):
             self.assertIn(words, status)
 
 
@@ -278,12 +279,16 @@ class ServersTest(BlocksCase):
         for machine in (a, b):
             machine.run("install -d -o postgres /srv/pg")
             machine.run("pg_createcluster 17 main --datadir '/srv/pg/the data' --start -- --no-sync")
+        late_stop = "ExecStop=\nExecStop=sleep 3\nExecStop=pg_ctlcluster --skip-systemctl-redirect %i stop\n"
+        write(b, "/run/systemd/system/postgresql@.service.d/late.conf", "[Service]\n" + late_stop)
+        b.run("systemctl daemon-reload")  # as on a busy machine
         a.run("""set -e
 pg_createcluster 17 other --port 5433 --start -- --no-sync
 apt-get install -y --no-install-recommends nginx haproxy
 systemctl stop nginx haproxy && systemctl enable redis-server""")
         self.form_cluster(a, b)
         said = " ".join(self.apply(a, SERVERS).split())
+        self.assertNotIn("postgresql", a.attempt("koi failures").stdout)
         with self.subTest("only a unit that is not blocked gets a warning"):
             self.assertEqual({"redis-server.service"}, set(re.findall(r"unit (\S+) is enabled", said)))
         blocked = ("postgresql@17-main", "nginx", "haproxy")

@@ -33,6 +33,7 @@ class Restore(RecoveryCase):
         (b.folder / "etc/cut").write_bytes(file.read_bytes()[:-1])
         self.refused("b", ("restore", "/etc/koi/cut", "--yes"), "it is damaged")
         self.refused("b", ("restore", BACKUP, "--yes"), "running with a quorum")
+        self.refused("b", ("rejoin",), "No other store is heard", code=2)
         self.stop("a", "b", "c")
         self.refused("b", ("restore", BACKUP), "needs --yes", code=2)
         self.assertFalse((b.folder / "state/recovery").exists())
@@ -74,7 +75,7 @@ class ForceNewCluster(RecoveryCase):
         b.start()
         self.eventually(lambda: "another store" in " ".join(self.problems(c)), "b is seen, and kept out")
         self.assertEqual(["c"], list(self.whole("c")))
-        self.obeyed(b, "rejoin", "--yes")
+        self.assertNotIn("No other store", self.obeyed(b, "rejoin", "--yes"))
         self.whole("bc")
         self.assertIn("no longer expects it", self.obeyed(c, "member", "remove", "a", "--yes"))
 

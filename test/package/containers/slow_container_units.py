@@ -116,6 +116,8 @@ class UnitsTest(EngineCase):
         standby.run(f"docker create --restart=always {stray}")
         self.addCleanup(standby.run, "docker rm -f stray")
         self.await_status("DEGRADED", "restart policy is always", "docker update --restart=no stray")
+        changed = "time { auto_recover_time 5s }\n" + definition("shop", "leftover docker/shop  priority 50")
+        self.assertIn("Docker would start the container stray", self.site.apply(changed, refused=True))
         standby.run("docker start stray")
         running = "docker ps --format '{{.Names}}'"
         eventually(lambda: standby.run(running) == "other\n", "koi stops the container on the standby")

@@ -2,6 +2,7 @@ package dev.koi.services;
 
 import dev.koi.config.Closest;
 import dev.koi.config.info.Mistake;
+import dev.koi.core.guard.Leftover;
 import dev.koi.core.message.Action;
 import dev.koi.core.service.NetworkArguments;
 import dev.koi.core.service.ServiceOptions;
@@ -114,6 +115,22 @@ public final class ServiceChecks {
           unitError(systemd.unit()).map(text -> conf.mistake("unit", text)).toList();
       case ServiceType.Scripts _, ServiceType.Run _, ServiceType.Ocf _ -> List.of();
     };
+  }
+
+  /** A sentence for each of the service's containers that Docker would start by itself. */
+  public List<String> restartPolicies(ServiceOptions options) throws IOException {
+    List<String> names =
+        options.leftovers().stream()
+            .filter(leftover -> leftover.kind() == Leftover.Kind.DOCKER)
+            .map(leftover -> leftover.name().substring(Leftover.DOCKER.length()))
+            .toList();
+    if (guard == null || names.isEmpty()) {
+      return List.of();
+    }
+    List<String> command =
+        new ArrayList<>(List.of(guard.toString(), "service", "restart-policies"));
+    command.addAll(names);
+    return CommandOutput.of(command, Map.of()).errors().lines().toList();
   }
 
   /** koi-guard begins its message with the address or route that it is about. */

@@ -184,6 +184,22 @@ class ConversionTest {
 
   @Test
   @Tag("long")
+  void statusIsNotOkDuringTheConversionAndAdvisesNoElection() {
+    Upgrading upgrading = new Upgrading();
+    upgrading.reach(Upgrade.Stage.CONVERT);
+
+    Response response =
+        upgrading.answer(then -> upgrading.client.ask(Request.of(Command.STATUS), then));
+
+    var status = requireNonNull(response.status());
+    assertThat(status.verdict().toString()).isNotEqualTo("OK");
+    assertThat(status.problems().toString())
+        .contains("UPGRADE_CONVERTING")
+        .doesNotContain("koi elect");
+  }
+
+  @Test
+  @Tag("long")
   void aStandbyThatLagsKeepsTheFilesFromBeingShared() {
     Upgrading upgrading = new Upgrading();
     upgrading.reach(Upgrade.Stage.PREPARE);

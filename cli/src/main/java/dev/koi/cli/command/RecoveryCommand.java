@@ -14,6 +14,7 @@ import dev.koi.config.EtcdConfig;
 import dev.koi.config.file.BoundedFile;
 import dev.koi.config.recovery.RecoveryRequest;
 import dev.koi.config.recovery.StoreFolder;
+import dev.koi.core.problem.ProblemKind;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExitCode;
 import dev.koi.wire.api.MembersView;
@@ -364,12 +365,22 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
 
     @Override
     Intent check(Path stateFolder, @Nullable EtcdConfig etcd) {
+      StatusView status = etcd == null ? steps.ask(Request.of(Command.STATUS)).status() : null;
+      boolean works =
+          status != null
+              && status.leader() != null
+              && status.problems().stream().noneMatch(one -> one.is(ProblemKind.STORE_FOREIGN));
+      String caution =
+          works
+              ? "No other store is heard, so the cluster has none left if all its voters rejoin.\n"
+              : "";
       return new Intent(
-          "Set this node's copy of the store aside, and take the cluster's? Its services are"
+          caution
+              + "Set this node's copy of the store aside, and take the cluster's? Its services are"
               + " restarted.",
           null,
           etcd == null
-              ? "`koi member list` shows when this node votes again."
+              ? caution + "`koi member list` shows when this node votes again."
               : "The node reads the store from etcd once one is there; `koi status` shows it.");
     }
   }

@@ -494,6 +494,10 @@ public enum ProblemKind {
       WARNING,
       "The scheduled backup has failed.",
       "Remove the cause. koi tries again every minute."),
+  UPGRADE_CONVERTING(
+      CRITICAL,
+      "The group has no master while `koi replica upgrade` converts its data.",
+      "Wait. `koi config history` shows the steps, and `koi cancel` returns to the old version."),
   RESTORE_WAITING(
       CRITICAL,
       "The group has no master, because the node that restores its backup is not heard.",

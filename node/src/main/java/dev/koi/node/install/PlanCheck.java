@@ -97,6 +97,9 @@ final class PlanCheck {
     Path staged = group.resolve(wanted.folder().getFileName());
     TemplateException.throwIfAny(
         machine.availability(wanted.conf()).stream().map(Mistake::text).toList());
+    if (plan.target.mode() == Target.Mode.ROLL_OUT) {
+      TemplateException.throwIfAny(machine.restartPolicies(wanted.conf().options()));
+    }
     String user = wanted.conf().options().user();
     if (user != null && !ServiceChecks.hasUser(user)) {
       throw new TemplateException("user: there is no user " + user + " on this machine");

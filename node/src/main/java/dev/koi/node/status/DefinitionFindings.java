@@ -96,6 +96,18 @@ public final class DefinitionFindings {
           .inGroup(group)
           .about(node);
     }
+    if (operation != null
+        && operation.converts()
+        && group != null
+        && cluster.agreed().group(group).manual()
+        && cluster.agreed().group(group).holder() == null) {
+      return ProblemKind.UPGRADE_CONVERTING
+          .of(
+              group + " has no master: " + state,
+              "wait; `koi config history` shows its steps, and `koi cancel` returns to the old"
+                  + " version")
+          .inGroup(group);
+    }
     String next =
         (operation != null && operation.drill() != null
                 ? "wait"
@@ -106,12 +118,12 @@ public final class DefinitionFindings {
         rollout.phase() == Rollout.Phase.RUNNING ? next + ", and `koi cancel` stops it" : next);
   }
 
-  /** Without the groups of which a problem says already that they wait for a restore. */
+  /** Without the groups of which a problem says already for which operation they wait. */
   static SortedSet<GroupName> unexplained(
       SortedSet<GroupName> groups, List<StatusView.Problem> problems) {
     SortedSet<GroupName> left = new TreeSet<>(groups);
     for (StatusView.Problem problem : problems) {
-      if (problem.is(ProblemKind.RESTORE_WAITING)) {
+      if (problem.is(ProblemKind.RESTORE_WAITING) || problem.is(ProblemKind.UPGRADE_CONVERTING)) {
         left.removeIf(group -> problem.groups().contains(group.text()));
       }
     }

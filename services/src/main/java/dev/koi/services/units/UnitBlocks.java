@@ -192,10 +192,13 @@ public final class UnitBlocks {
   private static boolean awaitsPackage(Path dropIn, String text, List<ServiceUnits> services)
       throws IOException {
     String unit = dropIn.getName(dropIn.getNameCount() - 2).toString().replaceFirst("\\.d$", "");
-    return services.stream()
-            .filter(one -> one.kind() == ServiceUnits.Kind.DATABASE)
-            .anyMatch(one -> UnitBlock.isFor(text, one.folder()))
-        && !Systemctl.show(unit).loaded();
+    if (services.stream()
+        .filter(one -> one.kind() == ServiceUnits.Kind.DATABASE)
+        .noneMatch(one -> UnitBlock.isFor(text, one.folder()))) {
+      return false;
+    }
+    UnitFacts facts = Systemctl.show(unit);
+    return !facts.loaded() || facts.isGenerated(); // from the init script that a removal leaves
   }
 
   private static List<Path> installed() throws IOException {

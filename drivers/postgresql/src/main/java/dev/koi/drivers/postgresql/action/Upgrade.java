@@ -30,7 +30,11 @@ public record Upgrade(Instance pg) {
     String task = pg.call().require("KOI_UPGRADE");
     switch (task) {
       case "describe" -> describe();
-      case "check" -> check();
+      case "check" -> {
+        Successor successor = successor();
+        check(successor);
+        pg.out().line("KOI_UPGRADE conversion " + successor.from());
+      }
       case "prepare" -> prepare(successor());
       case "convert" -> Conversion.run(successor(), links());
       case "finish" -> finish();
@@ -71,9 +75,7 @@ public record Upgrade(Instance pg) {
     pg.out().line("KOI_UPGRADE conversion " + from);
   }
 
-  private void check() {
-    Successor successor = successor();
-    pg.out().line("KOI_UPGRADE conversion " + successor.from());
+  private void check(Successor successor) {
     if (!new Server(pg).isReady() && !converts()) {
       pg.out()
           .line(

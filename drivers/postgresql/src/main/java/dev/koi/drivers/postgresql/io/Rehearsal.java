@@ -54,7 +54,9 @@ public final class Rehearsal implements AutoCloseable {
               : result.ok() ? "" : "a library: " + Psql.cause(result);
       if (!lack.isEmpty()) {
         throw new Failure(
-            "%s lacks %s. Install its package for that version.".formatted(next.postgres(), lack));
+            ("%s lacks %s. Install its package for that version, or drop the extension in each"
+                    + " database that has it.")
+                .formatted(next.postgres(), lack));
       }
       server.stopCleanly();
     }

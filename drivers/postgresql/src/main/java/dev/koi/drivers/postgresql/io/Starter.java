@@ -54,11 +54,25 @@ public final class Starter {
       pg.out()
           .line(
               "Restarting the server in " + pg.data() + " as a standby: it was not started by koi");
+      String cgroup = Processes.read(server.lockFile().pid(), "cgroup");
       server.stopFast(Duration.ofSeconds(90));
-      // systemd runs the unit's stop command when the server has ended, which must not find ours.
-      Time.sleep(1000);
+      awaitEndOfUnit(Text.afterLast(cgroup, "/"));
     }
     start("", "");
+  }
+
+  /** systemd runs the unit's stop command when the server has ended, which must not find ours. */
+  private void awaitEndOfUnit(String unit) {
+    if (!unit.matches("postgres.*\\.service")) {
+      Time.sleep(1000); // it may be a unit that has other work, and never ends
+      return;
+    }
+    long end = Time.millis() + 30_000;
+    Command state = new Command(pg.call(), "systemctl", "is-active", "--", unit).within(30);
+    while (List.of("active", "deactivating", "reloading").contains(state.run().out().strip())
+        && Time.millis() < end) {
+      Time.sleep(50);
+    }
   }
 
   /** Either source of WAL may be empty. */

@@ -52,4 +52,5 @@ SELECT line FROM string_to_table(current_setting('koi.lacks'), E'\n') AS line WH
 WITH used AS MATERIALIZED (
   SELECT oid, collversion FROM pg_collation WHERE collversion IS NOT NULL
     AND oid IN (SELECT refobjid FROM pg_depend WHERE refclassid = 'pg_collation'::regclass))
-SELECT 'collations ' || oid::regcollation FROM used WHERE collversion <> pg_collation_actual_version(oid);
+SELECT format('collations %s in the database %I', oid::regcollation, current_database()) FROM used
+ WHERE collversion <> pg_collation_actual_version(oid);
