@@ -111,6 +111,9 @@ ONE_LOST = "status\nwhy\nmove web c\nmember list\nsimulate --all\nkv set key 1"
 TWO_LOST = "status\nkv set key 1 --timeout 2s\nlocal"
 NO_DAEMON = "status\nlocal\nconfig check\nversion"
 
+# It is there only at a moment when a script runs.
+WHILE_RUNNING = ".services[].action str"
+
 
 def fields(value, path=""):
     """The paths to all values, each with its type. The elements of a list share one path."""
@@ -187,6 +190,6 @@ class SameAnswersTest(unittest.TestCase):
             print(command, code, len(found))
             if code != new_code:
                 differences.append(f"{command}: exit code {code} is now {new_code}")
-            if missing := found - new_found:
+            if missing := {field for field in found - new_found if not field.endswith(WHILE_RUNNING)}:
                 differences.append(f"{command}: lacks {sorted(missing)}")
         self.assertEqual("", "\n".join(differences))
