@@ -17,10 +17,19 @@ class Faults:
             self.eventually(lambda: self.view()["leader"] == leader, f"{leader} leads")
         return {"master": master, "leader": leader, "standby": standby}[role]
 
+    def begin(self, version):
+        """It is refused at a moment when a busy machine keeps a node from being heard."""
+        for _ in range(3):
+            words = ("replica", *self.upgrade_words(version), "--yes", "--no-wait")
+            done = self.site["a"].run("koi", *words, seconds=1200)
+            if "is not heard" not in done.stdout:
+                break
+        self.assertEqual(0, done.returncode, done.stdout)
+
     def test_power_cuts(self):
         for role in ("master", "leader", "standby"):
             victim, before = self.victim(role), self.version()
-            self.operate(*self.upgrade_words(before + 1), "--yes", "--no-wait")
+            self.begin(before + 1)
             self.await_step(self.step)
             self.site.power_off(victim)
             rows = len(self.site.writer.acknowledged)

@@ -74,8 +74,8 @@ kv set key 1
 kv get key
 kv get missing
 kv list
-kv if key == 2 set 3
-kv if key == 1 set 2
+kv if key = 2 set 3
+kv if key = 1 set 2
 kv cas key 1 3
 kv unset key
 noop
@@ -83,9 +83,9 @@ member list
 member remove nobody
 backup FOLDER/koi.backup
 package status
-token create --role read reader
+token create --role operator --name deploy
 token list
-token revoke reader
+token revoke deploy
 upgrade status
 upgrade finalize
 handover status
