@@ -53,7 +53,11 @@ class UpgradeCase(slow_mariadb.AppliedCase):
         self.assertEqual({"1"}, self.ask_all("SELECT COUNT(Show_create_routine_priv) >= 0 FROM mysql.db"))
         self.assertEqual([], self.site.lost_rows())
         for name in self.site.data_nodes:
-            self.assertEqual([], list(self.site.data(name).glob(".koi/old-*")))
+            if list(self.site.data(name).glob(".koi/old-*")):
+                self.assert_copy_was_needed(name)
+
+    def assert_copy_was_needed(self, name):
+        self.fail(f"{name} was copied")
 
 
 class CommandTest(UpgradeCase):
@@ -94,6 +98,9 @@ class CommandTest(UpgradeCase):
 
 
 class CrashCase(UpgradeCase):
+    def assert_copy_was_needed(self, name):
+        self.assertIn("lacks commits that an older major version may have logged", self.site[name].said())
+
     def upgrading(self):
         for name in self.site.data_nodes:
             marker = self.site.data(name) / "koi_version"
