@@ -20,12 +20,12 @@ flags_koi="$common -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xms64m -Xmx256m"
 # takes 25 MB more, and more CPU while it compiles; later neither was shown to be better.
 # 128 MB are what a full store may take for an instant (Weight.MOST); what is not used is given back
 # (HeapTrim). With pages of 64 KiB, as some arm64 kernels have, the JVM refuses stacks below 448 KiB.
+# SweeperThreshold: by default the JVM makes a full collection whenever compiled code has grown by 7 MB.
+# That stops it for 40 to 60 ms, which is more than a lease of profile instant can bear.
 flags_koinode="$common -XX:+UseSerialGC -Xms16m -Xmx128m -Xss512k -XX:+UseCompactObjectHeaders \
 -XX:TieredStopAtLevel=1 -XX:+ExitOnOutOfMemoryError -XX:MaxHeapFreeRatio=50 -XX:-ShrinkHeapInSteps \
 -XX:SweeperThreshold=100"
 
-# By default the JVM makes a full collection whenever compiled code has grown by 7 MB. That stops it for
-# 40 to 60 ms, minutes after its start, and ended leases of profile instant (SweeperThreshold).
 # `koinode --witness` adds these: 128 MB of address space for each of WitnessLayout.MAX_CLUSTERS, of which
 # WitnessProcess keeps only what is in use.
 flags_witness="-Xmx8g -XX:NewSize=4m -XX:MaxNewSize=32m -XX:MinHeapFreeRatio=10 -XX:MaxHeapFreeRatio=20"

@@ -18,12 +18,8 @@ class Faults:
         return {"master": master, "leader": leader, "standby": standby}[role]
 
     def begin(self, version):
-        """It is refused at a moment when a busy machine keeps a node from being heard."""
-        for _ in range(3):
-            words = ("replica", *self.upgrade_words(version), "--yes", "--no-wait")
-            done = self.site["a"].run("koi", *words, seconds=1200)
-            if "is not heard" not in done.stdout:
-                break
+        words = ("replica", *self.upgrade_words(version), "--yes", "--no-wait")
+        done = self.site["a"].run("koi", *words, seconds=1200)
         self.assertEqual(0, done.returncode, done.stdout)
 
     def test_power_cuts(self):

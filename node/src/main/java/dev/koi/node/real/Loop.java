@@ -6,6 +6,7 @@ import dev.koi.node.port.Doze;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Handler;
 import dev.koi.node.port.Journal;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -27,6 +28,9 @@ public final class Loop implements Consumer<Event> {
 
   /** What is put off for the next event waits for so many of them at most, and so does the network. */
   private static final int MOST_TOGETHER = 64;
+
+  /** When events are slow, so many take longer than a lease. The network then waits for this time. */
+  static final Duration LONGEST_UNREAD = Duration.ofMillis(5);
 
   private record Remembered(long nanos, Event event) {}
 
@@ -59,17 +63,27 @@ public final class Loop implements Consumer<Event> {
   /** Events since it last looked at what is not posted. */
   private int unheard;
 
+  /** When it last looked there. */
+  private Moment looked;
+
+  /** Datagrams in the queue. */
+  private final AtomicInteger datagrams = new AtomicInteger();
+
   private boolean followed;
   private final ArrayDeque<Remembered> last = new ArrayDeque<>(REMEMBERED);
 
   public Loop(Clock clock, Journal journal) {
     this.clock = clock;
     this.journal = journal;
+    this.looked = clock.now();
   }
 
   /** Posts an event; from any thread, never blocks. */
   @Override
   public void accept(Event event) {
+    if (event instanceof Event.Arrived) {
+      datagrams.incrementAndGet();
+    }
     queue.add(event);
     Sleep sleep = asleep; // to end a sleep is a system call, and who is awake looks by itself
     if (sleep != null && wakes(event) && !Thread.currentThread().equals(thread)) {
@@ -124,16 +138,25 @@ public final class Loop implements Consumer<Event> {
     // A deadline goes before the queue, so that a stream of events cannot hold it up; but only every
     // other time, so that a deadline that never passes cannot hold up the events either. Nor does it part
     // events that are handled together: an overloaded loop would then take only one for each deadline.
-    long nanos = wake.since(clock.now()).toNanos();
+    Moment now = clock.now();
+    long nanos = wake.since(now).toNanos();
     boolean due = nanos <= 0;
-    @Nullable Event event = due && !ticked && !followed ? null : waiting(Math.max(nanos, 0), sleep);
+    @Nullable Event event = due && !ticked && !followed ? null : waiting(Math.max(nanos, 0), sleep, now);
     ticked = event == null;
+    if (event instanceof Event.Arrived) {
+      datagrams.decrementAndGet();
+    }
     return event == null ? new Event.Tick() : event;
   }
 
-  private @Nullable Event waiting(long nanos, Sleep sleep) throws InterruptedException {
-    if (unheard >= MOST_TOGETHER) { // the queue may never be empty: local questions are answered that fast
+  private @Nullable Event waiting(long nanos, Sleep sleep, Moment now) throws InterruptedException {
+    // The queue may never be empty: local questions are answered that fast, or the loop is that slow.
+    // While datagrams wait in it, reading more would only move a flood from the kernel to the heap.
+    boolean overdue =
+        !queue.isEmpty() && datagrams.get() == 0 && now.since(looked).compareTo(LONGEST_UNREAD) >= 0;
+    if (unheard >= MOST_TOGETHER || overdue) {
       unheard = 0;
+      looked = now;
       sleep.await(0);
     }
     Event event = queue.poll();
@@ -146,6 +169,7 @@ public final class Loop implements Consumer<Event> {
     asleep = sleep;
     if (queue.isEmpty()) { // else it was posted by one who took us for awake
       sleep.await(nanos);
+      looked = clock.now();
     }
     asleep = null;
     if (Thread.interrupted()) {

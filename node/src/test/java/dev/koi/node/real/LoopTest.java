@@ -10,6 +10,7 @@ import dev.koi.node.port.Handler;
 import dev.koi.node.port.Journal;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -169,6 +170,62 @@ class LoopTest {
           }
         });
     assertThat(busy.handled.indexOf(heard)).isBetween(1, 130);
+  }
+
+  /** With slow events, the next question of a client that polls is always waiting already. */
+  @Test
+  void aSlowLoopReadsTheNetworkWhileQuestionsKeepComing() throws InterruptedException {
+    Event datagram = new Event.Arrived(new InetSocketAddress(1), new byte[0]);
+    Recorder slow =
+        new Recorder(8, LONG) {
+          @Override
+          public void handle(Event event, BooleanSupplier more) {
+            super.handle(event, more);
+            pass(Loop.LONGEST_UNREAD);
+            if (event instanceof Event.Asked) {
+              loop.accept(new Event.Asked(handled.size(), Request.of(Command.STATUS)));
+            }
+          }
+        };
+    loop.accept(new Event.Asked(0, Request.of(Command.STATUS)));
+    loop.run(slow, receiving(datagram, 1));
+    assertThat(slow.handled.indexOf(datagram)).isBetween(1, 3);
+  }
+
+  @Test
+  void aSlowLoopLeavesAFloodInTheKernel() throws InterruptedException {
+    Event datagram = new Event.Arrived(new InetSocketAddress(1), new byte[0]);
+    Recorder slow =
+        new Recorder(10, LONG) {
+          @Override
+          public void handle(Event event, BooleanSupplier more) {
+            super.handle(event, more);
+            pass(Loop.LONGEST_UNREAD);
+          }
+        };
+    loop.run(slow, receiving(datagram, 5));
+    assertThat(reads).isEqualTo(2);
+  }
+
+  private int reads;
+
+  private Nap receiving(Event datagram, int count) {
+    return new Nap() {
+      @Override
+      public void await(long nanos) {
+        reads++;
+        for (int i = 0; i < count; i++) {
+          loop.accept(datagram);
+        }
+      }
+    };
+  }
+
+  private void pass(Duration time) {
+    Moment end = clock.now().plus(time);
+    while (end.since(clock.now()).isPositive()) {
+      Thread.onSpinWait();
+    }
   }
 
   @Test
