@@ -134,7 +134,8 @@ class UsersUnitsTest(BlocksCase):
             write(machine, "/etc/systemd/system-generators/made", GENERATOR)
             machine.run(f"systemctl enable {' '.join(UNITS)} && {PACKAGE}")
         self.form_cluster(a, b)
-        self.apply(a, DEFINITION)
+        a.run("systemctl start queue")
+        self.assertIn("koi takes over the running queue.service", self.apply(a, DEFINITION))
         self.move(a)
         for machine in (a, b):
             self.await_blocked(machine, *BLOCKED)

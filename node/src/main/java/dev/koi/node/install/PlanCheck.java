@@ -82,7 +82,7 @@ final class PlanCheck {
       if (plan.errors.isEmpty() && plan.target.mode() == Target.Mode.ROLL_OUT) {
         AddressReview.run(plan);
         new PromiseReview(plan, check.machine).run();
-        UnitRelease.warnOfRemovals(plan);
+        UnitRelease.warn(plan);
       }
     } catch (TemplateException e) {
       plan.error("", e);

@@ -1,6 +1,9 @@
 package dev.koi.node.install;
 
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.ServiceChange;
+import dev.koi.core.service.ServiceType;
+import dev.koi.services.definition.RenderedService;
 import dev.koi.services.units.ServiceUnits;
 import dev.koi.services.units.ServiceUnits.Kind;
 import dev.koi.services.units.Systemctl;
@@ -39,28 +42,52 @@ record UnitRelease(List<String> disable, List<String> generated) {
             .toList());
   }
 
-  /** A removal disables nothing, so the plan names the units that the next boot would start. */
-  static void warnOfRemovals(CopyPlan plan) {
+  /** Adds what {@link #warnings} says of the services that come or go. */
+  static void warn(CopyPlan plan) {
     for (ServicePlan service : Systemctl.isAvailable() ? plan.services : List.<ServicePlan>of()) {
-      InstalledService removed = service.installed();
-      if (removed == null || service.change().kind() != ServiceChange.Kind.REMOVE) {
-        continue;
-      }
+      ServiceChange.Kind change = service.change().kind();
+      InstalledService removed = change == ServiceChange.Kind.REMOVE ? service.installed() : null;
+      RenderedService added = change == ServiceChange.Kind.ADD ? service.wanted() : null;
+      ServiceName name = service.change().service();
       try {
-        ServiceUnits units =
-            ServiceUnits.find(service.group(), removed.name(), removed.path(), removed.options());
-        for (UnitFacts unit :
-            units.kind() == Kind.OTHER_ROLE ? List.<UnitFacts>of() : units.units()) {
-          if (unit.wanted()) {
-            plan.warnings.add(
-                "%s: koi no longer blocks %s, so systemd may start it on each node, as at boot"
-                    .formatted(service.place(), unit.id()));
-          }
+        ServiceUnits units;
+        if (removed != null) {
+          units = ServiceUnits.find(service.group(), name, removed.path(), removed.options());
+        } else if (added != null && added.conf().options().type() instanceof ServiceType.Systemd) {
+          units = ServiceUnits.find(service.group(), name, added.folder(), added.conf().options());
+        } else {
+          continue;
         }
+        warnings(change, units).forEach(text -> plan.warnings.add(service.place() + ": " + text));
       } catch (IOException e) {
-        plan.warnings.add(
-            service.place() + ": cannot tell whether systemd will start it: " + e.getMessage());
+        plan.warnings.add(service.place() + ": cannot ask systemd about it: " + e.getMessage());
       }
     }
+  }
+
+  /**
+   * A removal disables nothing, so it names the units that the next boot would start. It also
+   * starts nothing, so an addition names the running unit that would stay stopped if it is taken
+   * back.
+   */
+  static List<String> warnings(ServiceChange.Kind change, ServiceUnits service) {
+    if (change == ServiceChange.Kind.ADD) {
+      return service.units().stream()
+          .limit(1)
+          .filter(UnitFacts::isActive)
+          .map(
+              unit ->
+                  "koi takes over the running "
+                      + unit.id()
+                      + ". If this change fails, the unit stays stopped until you start it")
+          .toList();
+    }
+    return service.units().stream()
+        .filter(unit -> service.kind() != Kind.OTHER_ROLE && unit.wanted())
+        .map(
+            unit ->
+                "koi no longer blocks %s, so systemd may start it on each node, as at boot"
+                    .formatted(unit.id()))
+        .toList();
   }
 }

@@ -3,6 +3,7 @@ package dev.koi.node.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.name.GroupName;
+import dev.koi.core.rollout.ServiceChange;
 import dev.koi.services.units.ServiceUnits;
 import dev.koi.services.units.ServiceUnits.Kind;
 import dev.koi.services.units.UnitFacts;
@@ -31,11 +32,27 @@ class UnitReleaseTest {
     assertThat(UnitRelease.of(database, false, null).disable()).containsExactly("a", "b");
   }
 
+  @Test
+  void anAdditionWarnsOnlyOfAUnitThatRuns() {
+    assertThat(UnitRelease.warnings(ServiceChange.Kind.ADD, service(Kind.MASTER_ONLY, "a")))
+        .singleElement()
+        .asString()
+        .startsWith("koi takes over the running a.");
+    var stopped = new UnitFacts("a", true, "inactive", "enabled", true, List.of(), List.of());
+    var idle =
+        new ServiceUnits(GroupName.DEFAULT, Path.of("/s"), Kind.MASTER_ONLY, "a", List.of(stopped));
+    assertThat(UnitRelease.warnings(ServiceChange.Kind.ADD, idle)).isEmpty();
+    assertThat(UnitRelease.warnings(ServiceChange.Kind.REMOVE, idle))
+        .singleElement()
+        .asString()
+        .startsWith("koi no longer blocks a,");
+  }
+
   private static ServiceUnits service(Kind kind, String named) {
     return new ServiceUnits(GroupName.DEFAULT, Path.of("/s"), kind, named, UNITS);
   }
 
   private static UnitFacts unit(String id, String state) {
-    return new UnitFacts(id, true, false, state, true, List.of(), List.of());
+    return new UnitFacts(id, true, "active", state, true, List.of(), List.of());
   }
 }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * What systemd says about a unit.
  *
  * @param id its real name, also if it was asked for by an alias
- * @param failed whether systemd lists it as failed
+ * @param activeState as {@code systemctl is-active} prints it
  * @param fileState as {@code systemctl is-enabled} prints it
  * @param wanted whether another unit, such as a target of the boot, would start it
  * @param related its socket, timer and path units, what those start, and its parts
@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 public record UnitFacts(
     String id,
     boolean loaded,
-    boolean failed,
+    String activeState,
     String fileState,
     boolean wanted,
     List<String> related,
@@ -41,7 +41,7 @@ public record UnitFacts(
     return new UnitFacts(
         ids.isEmpty() ? name : ids.getFirst(),
         "loaded".equals(shown.get("LoadState")),
-        "failed".equals(shown.get("ActiveState")),
+        shown.getOrDefault("ActiveState", ""),
         shown.getOrDefault("UnitFileState", ""),
         !words(shown, "WantedBy", "RequiredBy", "TriggeredBy").isEmpty(),
         words(shown, "TriggeredBy", triggers, "ConsistsOf"),
@@ -55,6 +55,14 @@ public record UnitFacts(
         .filter(word -> !word.isEmpty())
         .map(word -> word.replace("\"", "").replace("\\\\", "\\"))
         .toList();
+  }
+
+  public boolean failed() {
+    return activeState.equals("failed");
+  }
+
+  public boolean isActive() {
+    return activeState.equals("active");
   }
 
   public boolean isEnabled() {
