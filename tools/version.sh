@@ -1,7 +1,7 @@
 # shellcheck shell=sh
 # The packages' version; sourced by bin/package after jars.sh, in the checkout's root.
 
-# Prints RELEASE+TIME, such as 0.3.0+20270131120000, in UTC. Each build sorts after the earlier ones for apt,
+# Prints RELEASE+TIME, such as 0.4.0+20270131120000, in UTC. Each build sorts after the earlier ones for apt,
 # whatever was committed. build/package-time keeps that order if the clock is set back. A reproducible build
 # gives the time in SOURCE_DATE_EPOCH.
 next_package_version() {
