@@ -102,7 +102,8 @@ public final class HelpText {
         }
       });
       if (!list.isEmpty()) {
-        out.append('\n').append(help.colorScheme().optionText(purpose.heading()));
+        String heading = help.commandSpec().parent() == null ? purpose.heading() : "Commands";
+        out.append('\n').append(help.colorScheme().optionText(heading));
         out.append(":\n").append(list);
       }
     }

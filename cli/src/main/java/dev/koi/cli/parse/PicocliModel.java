@@ -203,6 +203,16 @@ public final class PicocliModel {
       if (topic.contains("_") || topic.startsWith("Koi") || topic.equals("problems")) {
         return problemHelp.applyAsInt(topic);
       }
+      // The library's help takes one word, and ignores the second of `koi help replica upgrade`.
+      CommandLine parent = parsed.commandSpec().subcommands().get(topic);
+      CommandLine nested =
+          parent == null || named.unmatched().isEmpty()
+              ? null
+              : parent.getSubcommands().get(named.unmatched().getFirst());
+      if (nested != null) {
+        nested.usage(nested.getOut(), nested.getColorScheme());
+        return 0;
+      }
     }
     Integer helped = CommandLine.executeHelpRequest(parsed);
     if (helped != null) {

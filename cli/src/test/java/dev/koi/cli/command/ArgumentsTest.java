@@ -125,6 +125,12 @@ class ArgumentsTest {
   }
 
   @Test
+  void theHelpOfANestedCommandIsItsOwn() {
+    assertThat(Run.koi("help", "replica", "upgrade")).isEqualTo(Run.koi("replica", "upgrade", "-h"));
+    assertThat(Run.koi("help", "replica").out()).containsOnlyOnce("Commands:");
+  }
+
+  @Test
   void theHelpLeadsWithDailyUseAndLeavesDetailsToTheCommands() {
     String help = Run.koi("--help").out();
     assertThat(help.lines()).hasSizeLessThanOrEqualTo(60).allMatch(line -> line.length() <= 80);
