@@ -87,7 +87,7 @@ def keep_handover_state(machine, target):
     keep(machine.folder / "run/offered", target / "handover.state")
 
 
-def keep_templates(case, target):
+def keep_templates(case, target, templates=TEMPLATES):
     """The node needs the groups t0, t1 and so on."""
     etc = case.node.folder / "etc"
     (etc / "nginx.conf").write_text("error_log stderr;\nevents {}\nhttp { access_log off; }\n")
@@ -95,6 +95,6 @@ def keep_templates(case, target):
     case.execute("pg_createcluster", "15", "main", "--", "--no-sync")
     koi = case.node.executable(case.node.root, "koi")
     with_cgroups = ("-c", 'mount -t cgroup2 none /sys/fs/cgroup && exec "$@"', "sh")  # for cron's check
-    for number, line in enumerate(TEMPLATES):
+    for number, line in enumerate(templates):
         case.execute("sh", *with_cgroups, *koi, "service", "add", *line.split(), "--group", f"t{number}")
     archive(target / "services.tar.xz", etc, "groups")
