@@ -21,11 +21,12 @@ class ReleasedServicesTest(unittest.TestCase):
         return {file: file.read_bytes() for file in files}
 
     def test_every_template_is_refreshed_and_keeps_its_settings(self):
-        for folder in ("level2", "level3/templates", "level4/templates"):
+        counts = {"level2": 10, "level3/templates": 10, "level4/templates": 10, "level5/templates": 14}
+        for folder, count in counts.items():
             with self.subTest(folder):
-                self.check(ROOT / f"test/fixtures/{folder}/services.tar.xz")
+                self.check(ROOT / f"test/fixtures/{folder}/services.tar.xz", count)
 
-    def check(self, archive):
+    def check(self, archive, count):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
         subprocess.run(["tar", "-x", "--no-same-owner", "-f", archive, "-C", self.folder], check=True)
         groups = sorted(self.folder.glob("groups/*"))
@@ -40,5 +41,5 @@ class ReleasedServicesTest(unittest.TestCase):
 
         listed = self.koi("list")
         self.assertEqual([], listed["warnings"])
-        self.assertEqual(["current"] * 10, [service["scripts"] for service in listed["services"]])
+        self.assertEqual(["current"] * count, [service["scripts"] for service in listed["services"]])
         self.assertEqual(settings, self.settings())

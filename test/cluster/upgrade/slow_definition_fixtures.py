@@ -2,6 +2,7 @@
 
 import json
 import subprocess
+from typing import Any
 
 import definition_fixtures
 from json_shape import differences
@@ -10,6 +11,9 @@ from level1 import read_lines
 
 class Level3Pair(definition_fixtures.FixtureCase):
     level = 3
+
+    def check_additions(self, status: dict[str, Any]) -> None:
+        """Checks what only this level stores."""
 
     def test_definition_data_and_answers_are_kept(self) -> None:
         source = definition_fixtures.FIXTURES / f"level{self.level}/pair"
@@ -25,6 +29,7 @@ class Level3Pair(definition_fixtures.FixtureCase):
         self.assertEqual(facts["nodes"], {node["name"]: node["id"] for node in status["nodes"]})
         for group in status["groups"]:
             self.assertGreater(group["epoch"], facts["epochs"][group["name"]])
+        self.check_additions(status)
         self.assertEqual("Zurich", self.redis_on_master("get", "city"))
         for step in read_lines(source / "answers.jsonl"):
             if not step["cli"].startswith("apply"):  # its file is not kept
@@ -46,10 +51,20 @@ class Level4Pair(Level3Pair):
     level = 4
 
     def test_the_passphrase_opens_the_export(self) -> None:
-        export = definition_fixtures.FIXTURES / "level4/pair/cluster.export"
+        export = definition_fixtures.FIXTURES / f"level{self.level}/pair/cluster.export"
         passphrase, plain = self.site.folder / "passphrase", self.site.folder / "plain.conf"
         passphrase.write_text("only for the fixtures\n")
         self.obeyed(
             self.node, "config", "decrypt", str(export), str(plain), f"--passphrase-file={passphrase}"
         )
         self.assertIn("fixture-secret", plain.read_text())
+
+
+class Level5Pair(Level4Pair):
+    level = 5
+
+    def check_additions(self, status: dict[str, Any]) -> None:
+        self.assertEqual({"a": "east", "b": "west"}, {node["name"]: node["zone"] for node in status["nodes"]})
+        definition = " ".join(self.obeyed(self.node, "export").split())
+        for key in ("prefer_zone east", "other_zone off", "prepare_timeout 45s", "reset_connections false"):
+            self.assertIn(key, definition)

@@ -7,6 +7,7 @@ import dev.koi.core.service.Probing;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -33,7 +34,10 @@ class ServiceKeysTest {
 
   @Test
   void everyReleasedKeyHasTheDigestOfTheRelease() throws IOException {
-    List<String> lines = Files.readAllLines(Path.of("../test/fixtures/level4/setting-digests.txt"));
+    List<String> lines = new ArrayList<>();
+    for (String level : List.of("level4", "level5")) {
+      lines.addAll(Files.readAllLines(Path.of("../test/fixtures", level, "setting-digests.txt")));
+    }
     Set<String> covered = new TreeSet<>();
     for (int i = 0; i < lines.size(); i += 2) {
       ServiceConf conf = ServiceConf.parse("service.conf", lines.get(i));
@@ -42,7 +46,7 @@ class ServiceKeysTest {
       covered.addAll(conf.positions().keySet());
     }
     assertThat(ServiceKeys.ALL)
-        .filteredOn(key -> key.level() <= FeatureLevel.DRILLS)
+        .filteredOn(key -> key.level() <= FeatureLevel.ZONES)
         .extracting(ServiceKey::name)
         .as("a new key must name its feature level")
         .isSubsetOf(covered);

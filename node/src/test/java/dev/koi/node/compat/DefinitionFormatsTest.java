@@ -2,6 +2,7 @@ package dev.koi.node.compat;
 
 import static dev.koi.node.compat.Fixtures.LEVEL3;
 import static dev.koi.node.compat.Fixtures.LEVEL4;
+import static dev.koi.node.compat.Fixtures.LEVEL5;
 import static dev.koi.node.compat.FrozenJson.JSON;
 import static dev.koi.node.compat.FrozenJson.field;
 import static dev.koi.node.compat.FrozenJson.leaves;
@@ -15,11 +16,14 @@ import dev.koi.config.keys.KeyFile;
 import dev.koi.core.collect.Bytes;
 import dev.koi.core.drill.DrillProofs;
 import dev.koi.core.drill.DrillRecord;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.ZoneName;
 import dev.koi.core.raft.Content;
 import dev.koi.core.raft.Entry;
 import dev.koi.core.raft.Stored;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Revision;
+import dev.koi.core.rollout.Upgrade;
 import dev.koi.core.store.Key;
 import dev.koi.core.store.Store;
 import dev.koi.node.consensus.ReplicatedState;
@@ -62,6 +66,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
 
@@ -74,7 +79,11 @@ class DefinitionFormatsTest {
           new Cluster(LEVEL3, "postgresql", "c", List.of("BACKUP", "RESTORE")),
           new Cluster(LEVEL4, "pair", "b", List.of("TAKING_BACK", "RESTART", "DRILL")),
           new Cluster(LEVEL4, "postgresql", "c", List.of("DRILL", "RESTORE", "HAND_BACK")),
-          new Cluster(LEVEL4, "mariadb", "c", List.of("DRILL", "RESTORE", "HAND_BACK")));
+          new Cluster(LEVEL4, "mariadb", "c", List.of("DRILL", "RESTORE", "HAND_BACK")),
+          new Cluster(LEVEL5, "pair", "b", List.of("TAKING_BACK", "RESTART", "DRILL")),
+          new Cluster(
+              LEVEL5, "postgresql", "c", List.of("DRILL", "RESTORE", "UPGRADE", "HAND_BACK")),
+          new Cluster(LEVEL5, "mariadb", "c", List.of("DRILL", "RESTORE", "UPGRADE", "HAND_BACK")));
 
   @TempDir Path temporary;
 
@@ -182,32 +191,62 @@ class DefinitionFormatsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LEVEL3", "LEVEL4"})
+  @EnumSource(names = {"LEVEL3", "LEVEL4", "LEVEL5"})
   void theStateOfAHandoverKeepsEveryField(Fixtures level) throws Exception {
     byte[] frozen = level.read("pair/handover.state");
     assertThat(HandoverCodec.encode(HandoverCodec.decode(frozen))).isEqualTo(frozen);
   }
 
-  @Test
-  void drillsKeepEveryField() throws Exception {
-    Store store = Backup.decode(LEVEL4.read("postgresql/koi.backup")).image().store();
+  @ParameterizedTest
+  @EnumSource(names = {"LEVEL4", "LEVEL5"})
+  void drillsKeepEveryField(Fixtures level) throws Exception {
+    Store store = Backup.decode(level.read("postgresql/koi.backup")).image().store();
     assertKeepsFields(
         DrillProofs.class, value(store, requireNonNull(store.nextKey(DrillKeys.PROOFS, null))));
     assertKeepsFields(
         DrillRecord.class, value(store, requireNonNull(store.nextKey(DrillKeys.HISTORY, null))));
   }
 
-  @Test
-  void delaysKeepEveryLine() throws Exception {
-    byte[] frozen = LEVEL4.read("pair/a/state/delays");
+  @ParameterizedTest
+  @EnumSource(names = {"LEVEL4", "LEVEL5"})
+  void delaysKeepEveryLine(Fixtures level) throws Exception {
+    byte[] frozen = level.read("pair/a/state/delays");
     assertThat(DelayCodec.encode(DelayCodec.decode(frozen))).isEqualTo(frozen);
   }
 
   /** Deriving its key is slow, so slow_definition_fixtures.py decrypts it. */
-  @Test
-  void theEncryptedExportIsWellFormed() {
-    assertThatCode(() -> EncryptedExport.parse(LEVEL4.read("pair/cluster.export")))
+  @ParameterizedTest
+  @EnumSource(names = {"LEVEL4", "LEVEL5"})
+  void theEncryptedExportIsWellFormed(Fixtures level) {
+    assertThatCode(() -> EncryptedExport.parse(level.read("pair/cluster.export")))
         .doesNotThrowAnyException();
+  }
+
+  @Test
+  void aGroupKeepsItsPreferredZone() throws Exception {
+    var groups = Backup.decode(LEVEL5.read("pair/koi.backup")).image().agreed().spec().groups();
+    assertThat(requireNonNull(groups.get(new GroupName("cache"))).preferZone())
+        .isEqualTo(new ZoneName("east"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"postgresql, 17, PREPARE STOP CONVERT GRANT FOLLOW FINISH", "mariadb, 11.8, NODES"})
+  void theStagesOfAnUpgradeAreRead(String cluster, String version, String stages) throws Exception {
+    Set<String> logs = new LinkedHashSet<>();
+    Path state = LEVEL5.copy(cluster + "/a/state", temporary);
+    try (JournalFolder journal = JournalFolder.open(state.resolve("store"))) {
+      replay(journal.stored(), logs);
+    }
+    Set<String> found = new LinkedHashSet<>();
+    for (String log : logs) {
+      var rollout = DefinitionJson.read(DefinitionLog.class, log).rollout();
+      var operation = rollout == null ? null : rollout.operation();
+      if (operation != null && operation.upgrade() instanceof Upgrade upgrade) {
+        assertThat(upgrade.to()).isEqualTo(version);
+        found.add(upgrade.stage().name());
+      }
+    }
+    assertThat(found).containsExactly(stages.split(" "));
   }
 
   private Path copyState(Cluster cluster, String node) throws Exception {
@@ -258,7 +297,7 @@ class DefinitionFormatsTest {
       case "member list" -> MembersView.class;
       case "service list" -> ServicesView.class;
       case "drill report" -> DrillsView.class;
-      case "simulate --all" -> SimulationView.class;
+      case "simulate --all", "simulate --kill-zone east" -> SimulationView.class;
       default -> ChangeView.class;
     };
   }

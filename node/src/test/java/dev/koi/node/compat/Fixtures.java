@@ -14,7 +14,8 @@ public enum Fixtures {
   LEVEL1,
   LEVEL2,
   LEVEL3,
-  LEVEL4;
+  LEVEL4,
+  LEVEL5;
 
   public Path resolve(String name) {
     return Path.of("..", "test", "fixtures", folderName(), name);

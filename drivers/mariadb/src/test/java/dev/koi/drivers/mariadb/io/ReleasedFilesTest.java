@@ -4,30 +4,33 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.koi.drivers.kit.contract.Invocation;
+import dev.koi.drivers.mariadb.facts.DataVersion;
+import dev.koi.drivers.mariadb.facts.LogStart;
 import dev.koi.drivers.mariadb.plan.Assignment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files that the level 4 release left beside a master that it had restored. */
+/** The files that each release left beside a master that it had restored or upgraded. */
 class ReleasedFilesTest {
-  private static final Path FIXTURES =
-      Path.of("../../test/fixtures/level4/mariadb").toAbsolutePath();
-
   private final List<String> said = new ArrayList<>();
 
-  private Instance instance(String data) {
+  private Instance instance(int level, String data) {
+    Path folder = Path.of("../../test/fixtures/level" + level, "mariadb").toAbsolutePath();
     Map<String, String> variables =
-        Map.of("MARIADB_DATA", FIXTURES + "/" + data, "BACKUP_FOLDER", FIXTURES + "/repository");
-    return new Instance(
-        new Invocation("status", FIXTURES.resolve("service"), variables), said::add);
+        Map.of("MARIADB_DATA", folder + "/" + data, "BACKUP_FOLDER", folder + "/repository");
+    return new Instance(new Invocation("status", folder.resolve("service"), variables), said::add);
   }
 
-  @Test
-  void markersAreFound() {
-    Instance db = instance("master");
+  @ParameterizedTest
+  @ValueSource(ints = {4, 5})
+  void markersAreFound(int level) {
+    Instance db = instance(level, "master");
     assertThat(
             List.of(
                 Marker.PID,
@@ -37,25 +40,28 @@ class ReleasedFilesTest {
                 Marker.KOI_PRIMARY,
                 Marker.KOI_RESTORED))
         .allMatch(db::has);
-    assertThat(instance("handed-back").has(Marker.KOI_HANDED_BACK)).isTrue();
+    assertThat(instance(level, "handed-back").has(Marker.KOI_HANDED_BACK)).isTrue();
   }
 
-  @Test
-  void commitsWaitForTheStandby() {
-    Assignment assignment = Assignment.parse(instance("master").read(Marker.ASSIGNMENT));
+  @ParameterizedTest
+  @ValueSource(ints = {4, 5})
+  void commitsWaitForTheStandby(int level) {
+    Assignment assignment = Assignment.parse(instance(level, "master").read(Marker.ASSIGNMENT));
     assertThat(assignment.waits()).isTrue();
     assertThat(assignment.accounts()).hasSize(1);
   }
 
-  @Test
-  void theDataFromBeforeTheRestoreDoesNotExpire() {
-    new FormerDirectories(instance("master")).report();
+  @ParameterizedTest
+  @ValueSource(ints = {4, 5})
+  void theDataFromBeforeTheRestoreDoesNotExpire(int level) {
+    new FormerDirectories(instance(level, "master")).report();
     assertThat(said).anyMatch(line -> line.matches("KOI_SOLE_COPY .*old-.*"));
   }
 
-  @Test
-  void theRepositoryKeepsItsOwnerAndItsRecords() {
-    Repository repository = new Repository(instance("master"));
+  @ParameterizedTest
+  @ValueSource(ints = {4, 5})
+  void theRepositoryKeepsItsOwnerAndItsRecords(int level) {
+    Repository repository = new Repository(instance(level, "master"));
     assertThat(repository.isClaimed()).isTrue();
     assertThatCode(repository::claim).doesNotThrowAnyException();
     assertThat(repository.backups())
@@ -69,6 +75,29 @@ class ReleasedFilesTest {
         .allSatisfy(
             term ->
                 assertThat(repository.term(term.name()).resolve("koi_record"))
-                    .hasContent(term.text()));
+                    .hasContent(
+                        level == 4 ? term.text() : term.text() + "\n" + repository.lastFile(term)));
+  }
+
+  @Test
+  void aTermNamesItsLastBinaryLog() {
+    Repository repository = new Repository(instance(5, "master"));
+    assertThat(repository.terms())
+        .map(repository::lastFile)
+        .allMatch(name -> name.matches(".+\\.\\d+"));
+  }
+
+  @Test
+  void theStartOfTheBinaryLogIsRead() {
+    String frozen = instance(5, "master").read(Marker.KOI_LOG_START);
+    assertThat(LogStart.parse(frozen).text()).isEqualTo(frozen);
+  }
+
+  @Test
+  void upgradedDataKeepsItsVersion() {
+    String frozen = instance(5, "upgraded").read(Marker.KOI_VERSION);
+    DataVersion data = DataVersion.of(frozen, Optional.empty()).orElseThrow();
+    assertThat(data.isUpgraded()).isTrue();
+    assertThat(data.text()).startsWith("11.8").isEqualTo(frozen);
   }
 }

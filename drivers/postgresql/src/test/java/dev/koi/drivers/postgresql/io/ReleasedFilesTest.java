@@ -5,22 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.postgresql.facts.RepositoryNote;
+import dev.koi.drivers.postgresql.plan.PeerAddresses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The files that each release left beside a master that it had restored. */
+/** The files that each release left beside a master that it had restored, or in an upgrade. */
 class ReleasedFilesTest {
   @TempDir Path temporary;
 
   private Instance master(int level) throws IOException {
-    Path source = Path.of("../../test/fixtures/level" + level, "postgresql/master");
+    return instance(level, "master", "main");
+  }
+
+  private Instance instance(int level, String name, String data) throws IOException {
+    Path source = Path.of("../../test/fixtures/level" + level, "postgresql", name);
     Path folder = temporary.resolve("copy");
     try (Stream<Path> paths = Files.walk(source)) {
       for (Path path : paths.toList()) {
@@ -28,11 +34,11 @@ class ReleasedFilesTest {
       }
     }
     return new Instance(
-        new Invocation("status", folder, Map.of("PGDATA", folder + "/main")), _ -> {});
+        new Invocation("status", folder, Map.of("PGDATA", folder + "/" + data)), _ -> {});
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4})
+  @ValueSource(ints = {3, 4, 5})
   void markersAreFound(int level) throws IOException {
     Instance pg = master(level);
     assertThat(List.of(Marker.STARTED, Marker.PID, Marker.KOI_PROMOTED)).allMatch(pg::has);
@@ -41,17 +47,45 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4})
+  @ValueSource(ints = {3, 4, 5})
   void theNoteOfTheRepositoryIsRead(int level) throws IOException {
     String frozen = Disk.read(master(level).file(Marker.REPOSITORY));
     assertThat(RepositoryNote.parse(frozen).text()).isEqualToIgnoringWhitespace(frozen);
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4})
+  @ValueSource(ints = {3, 4, 5})
   void theDataFromBeforeTheRestoreDoesNotExpire(int level) throws IOException {
     Instance pg = master(level);
     new FormerDirectories(pg).limitTo(0);
     assertThat(Disk.names(Disk.parent(pg.data()))).anyMatch(name -> name.startsWith("main.old-"));
+  }
+
+  @Test
+  void theAddressesOfThePeersAreRead() throws IOException {
+    Instance pg = master(5);
+    String frozen = Disk.read(pg.file(Marker.PEERS));
+    PeerAddresses peers = PeerAddresses.of(pg.call(), frozen);
+    assertThat(peers.byNode().values()).anyMatch(each -> each.getFirst().startsWith("10.9.0."));
+    assertThat(peers.text()).isEqualTo(frozen);
+  }
+
+  @Test
+  void aConversionThatAwaitsItsPromotionIsFound() throws IOException {
+    Instance next = instance(5, "converted", "17/main");
+    assertThat(List.of(Marker.UPGRADING, Marker.CONVERTED)).allMatch(next::has);
+    assertThat(next.read(Marker.PREDECESSOR)).isEqualTo("/var/lib/postgresql/15/main");
+    assertThat(next.read(Marker.COPIED_CONFIG)).isEqualTo("/etc/postgresql/17/main");
+    assertThat(next.read(Marker.SUPERUSER)).isEqualTo("postgres");
+    Instance old = next.with(Map.of("PGDATA", temporary + "/copy/15/main"));
+    assertThat(old.read(Marker.CONVERTING)).isEqualTo("/var/lib/postgresql/17/main");
+  }
+
+  @Test
+  void theDataFromBeforeTheUpgradeDoesNotExpire() throws IOException {
+    Instance pg = instance(5, "upgraded", "main");
+    new FormerDirectories(pg).limitTo(0);
+    assertThat(Disk.list(Disk.parent(pg.data())))
+        .anyMatch(folder -> Files.exists(Marker.KOI_UPGRADED.in(folder)));
   }
 }
