@@ -103,14 +103,18 @@ static bool is_in_base_tree(void) {
 }
 
 /* When this process ends, one end of the pipe is closed first, and the kernel signals the owner of the other.
-   So whatever kills the script kills the resident's process group, even a frozen one, before koi sees it. */
-static void tie(pid_t resident) {
+   So whatever kills the script kills the resident's process group, even a frozen one, before koi sees it.
+   Returns false if the resident has ended, as when another of its callers was just killed. */
+static bool tie(pid_t resident) {
   must(pipe2(tether, O_CLOEXEC), "make a pipe");
   for (int end = 0; end < 2; end++) {
-    must(fcntl(tether[end], F_SETOWN, -resident), "tie the resident process to its caller");
+    int owned = fcntl(tether[end], F_SETOWN, -resident);
+    if (owned < 0 && errno == ESRCH) return false;
+    must(owned, "tie the resident process to its caller");
     must(fcntl(tether[end], F_SETSIG, SIGKILL), "tie the resident process to its caller");
     must(fcntl(tether[end], F_SETFL, O_ASYNC), "tie the resident process to its caller");
   }
+  return true;
 }
 
 static void untie(void) {
@@ -172,9 +176,9 @@ int call_resident(const char *key, char *program, char *action) {
   }
   if (connection >= 0) {
     /* koi kills a monitoring call whenever a failover begins. It changes nothing. */
-    if (!is_position || strcmp(variable("KOI_POSITION"), "monitor") != 0) tie(resident);
+    bool lives = (is_position && strcmp(variable("KOI_POSITION"), "monitor") == 0) || tie(resident);
     int patience = is_question ? PATIENCE : WORK_PATIENCE;
-    int code = send_call(connection, action) ? relay_answer(connection, patience) : NOT_BEGUN;
+    int code = lives && send_call(connection, action) ? relay_answer(connection, patience) : NOT_BEGUN;
     if (code < 0) kill(-resident, SIGKILL);
     untie();
     close(connection);
