@@ -148,10 +148,11 @@ class PoolersTest(ScriptsCase):
         self.prepare("resume", 0, self.b)
         self.assertEqual(set(), self.paused())
 
-    def template(self, action, code=0, setting="", **variables):
+    def template(self, action, code=0, setting="", look=True, **variables):
         """The third node's folder holds the pooler."""
         servers = f"koi.servers={self.b.address},{self.a.address}\nkoi.server_port={self.a.port}"
-        (self.c.folder / "lookup").unlink(missing_ok=True)
+        if look:
+            (self.c.folder / "lookup").unlink(missing_ok=True)
         environment = {
             "KOI_ACTION": action,
             "KOI_SETTINGS": f"{servers}\n{setting}",
@@ -192,6 +193,7 @@ class PoolersTest(ScriptsCase):
         self.assertIn("does not match host name", self.template("status", 93, TLS_CA=certificate))
         self.check_logins()
         self.check_missing_server()
+        self.check_silent_server()
         self.check_move()
         self.check_changed_rules()
         self.template("stop")
@@ -247,6 +249,20 @@ class PoolersTest(ScriptsCase):
         self.assertIn("to the parameter servers", self.prepare("successor", 93, self.b))
         self.template("reload")
         self.prepare("successor", 0, self.b)
+
+    def check_silent_server(self):
+        """The check does not wait for the lookup, whose result a later check prints."""
+        lookup = self.c.folder / "lookup"
+        self.template("status")
+        lookup.write_text("1 1\nKOI_REPORT earlier\n")
+        server = int((self.a.data / "postmaster.pid").read_text().split()[0])
+        os.kill(server, signal.SIGSTOP)
+        try:
+            self.assertEqual("KOI_REPORT earlier\n", self.template("status", look=False))
+            demo.await_that(lambda: "no master" in lookup.read_text(), PATIENCE, "the lookup ends")
+            self.assertIn("no master", self.template("status", look=False))
+        finally:
+            os.kill(server, signal.SIGCONT)
 
     def check_move(self):
         client, where = self.connect(), "SELECT host(inet_server_addr())"

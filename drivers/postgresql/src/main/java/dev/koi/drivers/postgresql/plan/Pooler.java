@@ -96,8 +96,8 @@ public record Pooler(String host, int port, boolean managed) {
 
   public String adviceForLogin() {
     return managed
-        ? "run the template pgbouncer there and open its port for all nodes, or take it out of"
-            + " pooler_nodes"
+        ? "if its machine is up, run the template pgbouncer there and open its port for all"
+            + " nodes, or take it out of pooler_nodes"
         : "open its port for all nodes and give koi the password of pooler.password in its"
             + " userlist.txt, or take it out of poolers";
   }
