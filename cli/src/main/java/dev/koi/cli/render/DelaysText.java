@@ -43,8 +43,8 @@ public final class DelaysText {
     profiles.appendAsSection(out, look);
     String sentence =
         timeOuts.shortestProfile() == null
-            ? "No profile would have held without a false failover."
-            : "The shortest profile that would have held without a false failover is "
+            ? "No profile outlasts all of these, which include real outages."
+            : "The shortest profile that outlasts all these, even real outages, is "
                 + timeOuts.shortestProfile()
                 + ".";
     if (!timeOuts.unknownNodes().isEmpty()) {

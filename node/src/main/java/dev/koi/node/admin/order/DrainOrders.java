@@ -58,7 +58,9 @@ final class DrainOrders implements OrderType {
     }
     NodeName name = cluster.nameOf(node);
     if (request.command() == Command.UNDRAIN) {
-      return accept(Set.of(node), false, _ -> Response.done(name + " may take groups again"));
+      boolean drained = cluster.agreed().spec().drained().contains(node);
+      String answer = name + (drained ? " may take groups again" : " was not drained");
+      return accept(Set.of(node), false, _ -> Response.done(answer));
     }
     Peer peer = cluster.heard().peer(node);
     if (peer != null && !peer.card().runner()) {
