@@ -33,6 +33,10 @@ DEFINITION = f"""\
 service postgresql {{ template postgresql  secret token {{ text "kept" }} }}
 service vip {{ template vip  address {VIP}/24 }}
 """
+MARIADB = f"""\
+service mariadb {{ template mariadb  backup_folder /srv }}
+service vip {{ template vip  address {VIP}/24 }}
+"""
 STANZA = r'stanza main  secret pgbackrest.conf { text "[global]\nrepo1-path=/srv\nrepo1-bundle=y\n" }'
 
 
@@ -113,16 +117,16 @@ def sql(node, statement):
 class Writer(threading.Thread):
     """Inserts rows through the virtual IP, and remembers the acknowledged ones."""
 
-    def __init__(self, node):
+    def __init__(self, node, client=sql):
         super().__init__(daemon=True)
-        self.node = node
+        self.node, self.client = node, client
         self.acknowledged, self.errors = [], []
         self.stopping = threading.Event()
 
     def run(self):
         while not self.stopping.wait(0.3):  # limits the rate
             number = len(self.acknowledged) + len(self.errors)
-            done = sql(self.node, f"insert into rows values ({number})")
+            done = self.client(self.node, f"insert into numbers values ({number})")
             if done.returncode == 0:
                 self.acknowledged.append(number)
             else:
@@ -137,12 +141,16 @@ class Writer(threading.Thread):
         self.join()
 
 
-class PostgresqlCase(UpgradeCase):
+class DatabaseCase(UpgradeCase):
+    service = "postgresql"
+    create = "pg_createcluster --start $(ls /usr/lib/postgresql) main"
+    server_pid = "head -n 1 /var/lib/postgresql/*/main/postmaster.pid"
+
     def set_up_cluster(self, on_each, root=debian.database_root):
         nodes = self.boot(root(13), "abc")
         tokens = []
         for node in nodes:
-            node.run("pg_createcluster --start $(ls /usr/lib/postgresql) main")
+            node.run(self.create)
             said = node.run(f"koi join {tokens.pop()}" if tokens else "koi init")
             tokens += re.findall(r"koi join .*?(koi1-\S+)", said)
             node.run(on_each)
@@ -156,11 +164,11 @@ class PostgresqlCase(UpgradeCase):
 
     def scripts(self, node):
         services = json.loads(node.run("koi service list -o json"))["services"]
-        return next(service["scripts"] for service in services if service["name"] == "postgresql")
+        return next(service["scripts"] for service in services if service["name"] == self.service)
 
     def upgrade(self, node, nodes):
         """No script but the checks runs, and the loop ends whichever node is asked."""
-        services = "cat /var/log/trace; head -n 1 /var/lib/postgresql/*/main/postmaster.pid"
+        services = f"cat /var/log/trace; {self.server_pid}"
         running, daemon = node.run(services), node.run(MAIN_PID)
         said = node.run(INSTALL_NEW)
         self.assertIn("took over", said)
@@ -170,12 +178,14 @@ class PostgresqlCase(UpgradeCase):
         self.assertEqual(running, node.run(services))
         return said
 
+
+class PostgresqlCase(DatabaseCase):
     def start_writing(self, master, standby):
         master.run(
             "cd / && runuser -u postgres -- psql -c \"create user app password 'app'\""
             " -c 'create database app owner app'"
         )
-        self.assertEqual("CREATE TABLE\n", sql(standby, "create table rows (n int)").stdout)
+        self.assertEqual("CREATE TABLE\n", sql(standby, "create table numbers (n int)").stdout)
         writer = Writer(standby)
         writer.start()
         self.addCleanup(writer.stop)
@@ -249,7 +259,7 @@ class DefinitionUpgradeTest(PostgresqlCase):
         master.run("systemctl stop koinode")
         writer.await_more()
         writer.stop()
-        rows = set(map(int, sql(first, "select n from rows").stdout.split()))
+        rows = set(map(int, sql(first, "select n from numbers").stdout.split()))
         self.assertEqual(set(), set(writer.acknowledged) - rows)
         master.run("systemctl start koinode")
         master.run(RELEASED_LOOP)
@@ -287,7 +297,7 @@ class GoBackTest(PostgresqlCase):
         first.run("koi service set postgresql settings.work_mem=9MB --cluster")
         self.assertEqual("9MB\n", sql(first, "show work_mem").stdout)
         writer.stop()
-        rows = set(map(int, sql(first, "select n from rows").stdout.split()))
+        rows = set(map(int, sql(first, "select n from numbers").stdout.split()))
         self.assertEqual(set(), set(writer.acknowledged) - rows)
         self.passed = True
 
@@ -318,7 +328,7 @@ class LocalServicesUpgradeTest(PostgresqlCase):
         self.assertEqual("", master.attempt("pgrep -a postgres").stdout)
         writer.await_more()
         writer.stop()
-        rows = set(map(int, sql(standby, "select n from rows").stdout.split()))
+        rows = set(map(int, sql(standby, "select n from numbers").stdout.split()))
         self.assertEqual(set(), set(writer.acknowledged) - rows)
         master.run("systemctl start koinode")
         master.run(RELEASED_LOOP)
@@ -337,3 +347,52 @@ class LocalServicesUpgradeTest(PostgresqlCase):
         self.assertEqual("current", self.scripts(edited))
         eventually(lambda: not notices(), "the notice is gone")
         asked.run(RELEASED_LOOP)
+
+
+def mariadb(node, statement):
+    return node.attempt(f"timeout 60 mariadb -h {VIP} -u app -papp app -Ne '{statement}' 2>/dev/null")
+
+
+class MariadbUpgradeTest(DatabaseCase):
+    service = "mariadb"
+    # overlayfs cannot rename a folder of the shared root.
+    create = "cd /var/lib && cp -a mysql own && rm -r mysql && mv own mysql"
+    server_pid = "pidof mariadbd"
+
+    def drills(self, node):
+        return json.loads(node.run("koi drill report -o json"))["drills"]
+
+    def test_the_servers_drills_and_backups_of_the_release_are_kept(self):
+        nodes = self.set_up_cluster("chown mysql /srv", debian.mariadb_root)
+        first = nodes[0]
+        (first.home / "cluster.conf").write_text(MARIADB)
+        first.run("koi apply cluster.conf --yes && koi status --wait 5m")
+        standby, other, master = sorted(nodes, key=lambda node: node.name == self.master(first)[0])
+        master.run("""mariadb -e "CREATE DATABASE app; GRANT ALL ON app.* TO app IDENTIFIED BY 'app'" """)
+        self.assertEqual(0, mariadb(standby, "create table numbers (n int primary key)").returncode)
+        first.run("koi replica backup && koi status --wait 5m && koi drill --yes && koi status --wait 5m")
+        before, drills = self.master(first), self.drills(first)
+        backups = re.findall(r'"label":"(.*?)"', first.run("koi replica backups -o json"))
+        self.assertEqual((1, ["passed"]), (len(backups), [drill["outcome"] for drill in drills]))
+        writer = Writer(standby, mariadb)
+        writer.start()
+        self.addCleanup(writer.stop)
+
+        for node in (standby, other, master):
+            self.upgrade(node, nodes)
+            self.assertEqual((before, "current"), (self.master(node), self.scripts(node)))
+            writer.await_more()
+        self.assertIn("level 5", first.run("koi upgrade finalize"))
+        first.run("koi status --wait 5m")
+        self.assertEqual([], writer.errors)
+        self.assertEqual(drills, self.drills(first))
+
+        first.run("koi restart mariadb && koi status --wait 5m")
+        first.run("koi drill --yes && koi status --wait 5m")
+        self.assertEqual(backups, re.findall(r'"label":"(.*?)"', first.run("koi replica backups -o json")))
+        self.assertEqual(["passed"] * 2, [drill["outcome"] for drill in self.drills(first)])
+        writer.await_more()
+        writer.stop()
+        rows = set(map(int, mariadb(standby, "select n from numbers").stdout.split()))
+        self.assertEqual(set(), set(writer.acknowledged) - rows)
+        self.passed = True
