@@ -131,8 +131,7 @@ class GroupOrdersTest {
         .containsExactly(false, true, false);
     assertThat(cluster.status().verdict()).isEqualTo(Verdict.OK);
 
-    assertThat(cluster.order(Request.about(Command.UNDRAIN, "a")).message())
-        .isEqualTo("a was not drained");
+    assertThat(cluster.order(Request.about(Command.UNDRAIN, "a"))).isEqualTo("a was not drained");
     cluster.order(Request.about(Command.UNDRAIN, "b"));
     cluster.move("web", "b");
   }
