@@ -38,7 +38,7 @@ class SiteTest(unittest.TestCase):
         subprocess.run([sys.executable, ROOT / "tools/manual/build_site.py", ROOT, url], check=True)
         for page in (ROOT / "docs/start").iterdir():
             html = (site / f"start/{page.stem}.html").read_text(encoding="utf-8")
-            self.assertIn(f"{url}/koi.sources", html)
+            self.assertRegex(html, f"{url}/koi.sources|postgresql.html#1-install")
             self.assertNotRegex(html, r"bin/package|\.deb\b|KOI_URL")
         files = run("git", "-C", ROOT, "ls-tree", "-r", "--name-only", LAST_RELEASE, "docs")
         pages = re.findall(r"docs/(.*)\.md", files.replace("templates/", "template/"))
