@@ -434,7 +434,7 @@ class Master(NfsCase):
         self.demote(a)
         self.promote(b, mark="")
         status = self.command("status", KOI_IS_PROMOTED="1")
-        b.until(f"{status} | grep -q 'KOI_PROBLEM [NFS_LOCKS_LOST] NFSv3 clients have lost'")
+        b.until(f"{status} | grep -qF 'KOI_PROBLEM [NFS_LOCKS_LOST] NFSv3 clients have lost'")
 
     def test_a_master_that_mounts_with_version_3_frees_its_disk(self):
         client.run("systemctl start nfs-server; mkdir -p /srv/own; exportfs -o ro,fsid=9 a:/srv/own")
