@@ -241,7 +241,8 @@ class DefinitionFormatsTest {
     for (String log : logs) {
       var rollout = DefinitionJson.read(DefinitionLog.class, log).rollout();
       var operation = rollout == null ? null : rollout.operation();
-      if (operation != null && operation.upgrade() instanceof Upgrade upgrade) {
+      Upgrade upgrade = operation == null ? null : operation.upgrade();
+      if (upgrade != null) {
         assertThat(upgrade.to()).isEqualTo(version);
         found.add(upgrade.stage().name());
       }
