@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Noteworthy {
 
   /** A daemon that begins, or a machine that is busy, stands still for less now and then. */
-  private static final Duration LONG_PAUSE = Duration.ofSeconds(1);
+  private static final Duration LONG_PAUSE = Duration.ofMillis(500);
 
   private final Function<NodeId, NodeName> names;
 

@@ -2,6 +2,7 @@ package dev.koi.core.failover;
 
 import dev.koi.core.agreed.Proof;
 import dev.koi.core.message.EventDetail;
+import dev.koi.core.reason.BullyReason;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Relocation;
 import dev.koi.core.reason.HolderReason;
@@ -28,6 +29,9 @@ public final class EventDetails {
     }
     if (reason instanceof NodeReason.Silent silent) {
       return EventDetail.of("", silent.silence());
+    }
+    if (reason instanceof BullyReason.WasPaused paused) {
+      return EventDetail.of("", paused.gap());
     }
     if (reason instanceof ElectorReason.Silent silent) {
       return EventDetail.of(Cause.NODE_LOST.word(), silent.silence());

@@ -10,15 +10,19 @@ import dev.koi.core.message.EventDetail;
 import dev.koi.core.message.Failover;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.reason.English;
 import dev.koi.core.service.DrillFault;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -27,6 +31,19 @@ import org.jspecify.annotations.Nullable;
  * with the next promotion; grants that led to none are steps of it. Any event may be missing.
  */
 public final class FailoverAssembly {
+
+  /** The kinds of events that are read for every group. */
+  public static final Set<String> OF_CLUSTER =
+      Stream.of(
+              What.LEADER,
+              What.LEADER_LOST,
+              What.DAEMON_GONE,
+              What.SILENT,
+              What.PAUSED,
+              What.STOPS,
+              What.ORDER)
+          .map(What::word)
+          .collect(Collectors.toUnmodifiableSet());
 
   /** How long before the end of an epoch its cause is looked for. */
   private static final Duration LOOK_BACK = Duration.ofMinutes(1);
@@ -73,7 +90,7 @@ public final class FailoverAssembly {
    * The failovers that the events show, and those of {@code known} that they complete.
    *
    * @param ofGroup the latest events of the group, in any order
-   * @param ofCluster the latest events that name no group, and orders
+   * @param ofCluster the latest events of the kinds {@link #OF_CLUSTER}
    * @param known the group's entries in the history
    */
   public static List<Failover> of(
@@ -201,7 +218,12 @@ public final class FailoverAssembly {
     if (order == null && (cause == Cause.DEMOTE || cause == Cause.MOVE)) {
       order = rollOut();
       cause = order != null && cause == Cause.DEMOTE ? Cause.ROLL_OUT : cause;
+    } else if (order == null && cause == Cause.STOP) {
+      Told rollOut = rollOut();
+      order = rollOut == null || daemonStoppedSince(rollOut) ? null : rollOut;
+      cause = order == null ? cause : Cause.ROLL_OUT;
     }
+    Duration pause = pause(cause, began);
     EventDetail ordered = order == null ? EventDetail.NONE : order.happening().detail();
     String why =
         cause.sentence(from)
@@ -211,6 +233,10 @@ public final class FailoverAssembly {
             + (ending.coded(Cause.LEASE_LOST.word()).first() != null && cause == Cause.NODE_LOST
                 ? ". It was running, but reached no quorum and demoted itself."
                 : ".")
+            + (pause.isZero()
+                ? ""
+                : " Its daemon did not run for %s: the machine was paused or overloaded."
+                    .formatted(English.millis(pause)))
             + loss(attempts);
     Failover.End end = null;
     if (promoted != null) {
@@ -225,7 +251,11 @@ public final class FailoverAssembly {
         Instant.ofEpochMilli(first.when().date().minus(first.at().since(began)).toEpochMilli());
     List<Failover.Step> all = steps.sorted();
     int evidence =
-        ending.all().size() + attempts.all().size() + all.size() + (order == null ? 0 : 1);
+        ending.all().size()
+            + attempts.all().size()
+            + all.size()
+            + (order == null ? 0 : 1)
+            + (pause.isZero() ? 0 : 1);
     return new Failover(
         group,
         epoch,
@@ -240,6 +270,23 @@ public final class FailoverAssembly {
         all,
         evidence,
         !isStartObserved(fault));
+  }
+
+  private boolean daemonStoppedSince(Told since) {
+    return ending.of(What.RELEASED).coded(Cause.STOP.word()).first() != null
+        || cluster.toldBy(from).of(What.STOPS).between(since.at(), first.at()).first() != null;
+  }
+
+  /** The longest pause of the old master's daemon that can have cost its lease; else zero. */
+  private Duration pause(Cause cause, Moment began) {
+    if (cause != Cause.NODE_LOST && cause != Cause.DAEMON_LOST && cause != Cause.LEASE_LOST) {
+      return Duration.ZERO;
+    }
+    return cluster.toldBy(from).of(What.PAUSED).between(began.minus(AT_ONCE), null).all().stream()
+        .filter(told -> lastSign(told).isBefore(first.at()))
+        .map(told -> told.happening().detail().silence())
+        .max(Comparator.naturalOrder())
+        .orElse(Duration.ZERO);
   }
 
   private String failingChecks() {

@@ -114,14 +114,14 @@ class NoteworthyTest {
     assertThat(told(new RaftReason.Removed())).isEqualTo("leader-lost");
     assertThat(told(new FoundingReason.Joining(new UUID(0, 1)))).isEqualTo("members");
     assertThat(told(new FoundingReason.NotListed())).isEqualTo("members");
-    assertThat(told(new BullyReason.WasPaused(SECOND))).isEqualTo("paused");
+    assertThat(told(new BullyReason.WasPaused(SECOND.dividedBy(2)))).isEqualTo("paused");
   }
 
   @Test
   void whatHappensAllTheTimeIsForTheLogAlone() {
     List<Reason> usual =
         List.of(
-            new BullyReason.WasPaused(SECOND.minusNanos(1)),
+            new BullyReason.WasPaused(SECOND.dividedBy(2).minusNanos(1)),
             new BullyReason.HeardLeader(node("b")),
             new BullyReason.NobodyLeads(SECOND),
             new FoundingReason.Missing(List.of()),

@@ -9,6 +9,7 @@ import dev.koi.core.message.EventDetail;
 import dev.koi.core.name.Cast;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.reason.BullyReason;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Relocation;
 import dev.koi.core.reason.HolderReason;
@@ -40,6 +41,11 @@ class EventDetailsTest {
     assertCause("lease-lost", false, demotes(GiveUp.LAPSED), demotes(GiveUp.REVOKED));
     assertCause("service-failed", false, demotes(GiveUp.UNFIT));
     assertCause("guards-late", false, new ElectorReason.GuardsLate(DB, ONE, A));
+  }
+
+  @Test
+  void aPauseKeepsItsLength() {
+    assertThat(EventDetails.of(new BullyReason.WasPaused(SECOND)).silence()).isEqualTo(SECOND);
   }
 
   @Test

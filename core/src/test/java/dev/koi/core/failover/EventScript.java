@@ -1,5 +1,7 @@
 package dev.koi.core.failover;
 
+import static dev.koi.core.failover.FailoverAssembly.OF_CLUSTER;
+
 import dev.koi.core.event.Told;
 import dev.koi.core.message.EventDetail;
 import dev.koi.core.message.Failover;
@@ -15,7 +17,6 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
@@ -27,9 +28,6 @@ import java.util.stream.Collectors;
  * </pre>
  */
 final class EventScript {
-
-  private static final Set<String> OF_CLUSTER =
-      Set.of("leader", "leader-lost", "daemon-gone", "silent", "order");
 
   private EventScript() {}
 

@@ -247,6 +247,36 @@ class FailoverAssemblyTest {
   }
 
   @Test
+  void aRollOutThatStopsAllServicesIsNoStopOfTheDaemon() {
+    String apply = "10 order apply, revision 1 (adds pg)\n";
+    String stopped = "5000 a demoting 1 code=stop\n5100 c released 1 a";
+    assertThat(failover(apply + stopped).cause()).isEqualTo("roll-out");
+    assertThat(failover(stopped).cause()).isEqualTo("stop");
+    assertThat(failover(apply + "4000 a stops\n" + stopped).cause()).isEqualTo("stop");
+    assertThat(failover(apply + stopped + " code=stop").cause()).isEqualTo("stop");
+    assertThat(failover(apply + "4000 b stops\n" + stopped).cause()).isEqualTo("roll-out");
+  }
+
+  @Test
+  void aPauseOfTheOldMastersDaemonIsNamed() {
+    String lost = "10500 a demoting 1 code=lease-lost\n10900 c released 1 a\n";
+    String named = " Its daemon did not run for 532 ms: the machine was paused or overloaded.";
+    assertThat(failover("10490 a paused silence=532\n" + lost).why()).endsWith("in time." + named);
+    assertThat(failover("10490 b paused silence=532\n" + lost).why()).endsWith("in time.");
+    assertThat(failover("2000 a paused silence=532\n" + lost).why()).endsWith("in time.");
+    assertThat(failover("12000 a paused silence=532\n" + lost).why()).endsWith("in time.");
+    assertThat(failover("10490 a paused\n" + lost).why())
+        .as("an earlier release does not tell the length")
+        .endsWith("in time.");
+    assertThat(failover("9990 a paused silence=532\n" + MOVE).why()).doesNotContain("paused");
+    Failover before = failover("10900 c lapsed 1 a silence=900\n" + B_TAKES_OVER);
+    Failover after =
+        failover("10900 c lapsed 1 a silence=900\n40000 a paused silence=30000\n" + B_TAKES_OVER);
+    assertThat(after.why()).contains("did not run for 30 s");
+    assertThat(after.evidence()).isGreaterThan(before.evidence());
+  }
+
+  @Test
   void theOrderThatBroughtAGroupIsNotBlamedForItsNextMove() {
     String events = "5 order move db a\n10 order restart pg\n20 c recalled 1 a code=move";
     assertThat(failover(events).why()).contains("koi restart pg");

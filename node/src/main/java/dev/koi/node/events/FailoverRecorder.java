@@ -41,11 +41,6 @@ public final class FailoverRecorder {
   /** The last events of a removed group arrive within this time. */
   private static final Duration KEPT_AFTER_REMOVAL = Duration.ofMinutes(1);
 
-  private static final Set<String> OF_CLUSTER =
-      Stream.of(What.LEADER, What.LEADER_LOST, What.DAEMON_GONE, What.SILENT, What.ORDER)
-          .map(What::word)
-          .collect(Collectors.toUnmodifiableSet());
-
   private static final Set<String> IGNORED =
       Stream.of(What.REPLICAS, What.MAINTENANCE, What.FAILED, What.RECOVERS, What.ADOPTED)
           .map(What::word)
@@ -96,7 +91,7 @@ public final class FailoverRecorder {
   public void add(Told told) {
     String what = told.happening().what();
     GroupName group = told.happening().subject().group();
-    if (OF_CLUSTER.contains(what)) {
+    if (FailoverAssembly.OF_CLUSTER.contains(what)) {
       ofCluster.add(told);
       if (ofCluster.size() > MOST_OF_CLUSTER) {
         ofCluster.removeFirst();

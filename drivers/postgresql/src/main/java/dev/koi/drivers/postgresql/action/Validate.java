@@ -159,11 +159,13 @@ public record Validate(Instance pg) {
         writes
             && pg.call().has("KOI_CHANGED")
             && repository.note().state() == RepositoryNote.State.OK;
+    String unreadable =
+        new Backrest(pg).config().missingFilesAdvice() + RepositoryRules.unreadable(found);
     if (found.allFail() || (worked && !found.failures().isEmpty())) {
-      refuse(RepositoryRules.unreadable(found));
+      refuse(unreadable);
     }
     if (!found.failures().isEmpty()) {
-      pg.out().line(RepositoryRules.unreadable(found));
+      pg.out().line(unreadable);
     }
     if (writes) {
       found.all().keySet().stream()

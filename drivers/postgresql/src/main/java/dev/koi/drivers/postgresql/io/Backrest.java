@@ -45,7 +45,7 @@ public record Backrest(Instance pg) {
             pg.call(),
             Files.isReadable(configFile()) ? Disk.read(configFile()) : "",
             name -> Files.exists(pg.serviceFile(name)))
-        : new BackrestConfig(pg.parameters().stanza(), "", Map.of());
+        : new BackrestConfig(pg.parameters().stanza(), "", Map.of(), List.of());
   }
 
   /** An option in the environment counts only for the commands that have it. */

@@ -5,10 +5,13 @@ import dev.koi.drivers.kit.contract.Text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * How pgBackRest finds the service's pgbackrest.conf, and the certificates beside it.
@@ -16,8 +19,10 @@ import java.util.regex.Pattern;
  * @param file empty if the service has none
  * @param files options that name a file of the service, with the path that is right in any working
  *     directory
+ * @param missing the certificates that are named without a folder, and that the service lacks
  */
-public record BackrestConfig(String stanza, String file, Map<String, String> files) {
+public record BackrestConfig(
+    String stanza, String file, Map<String, String> files, List<String> missing) {
   private static final Pattern CERTIFICATE =
       Pattern.compile("repo\\d+-(host|storage)-(ca-file|ca-path|cert-file|key-file)");
 
@@ -33,18 +38,32 @@ public record BackrestConfig(String stanza, String file, Map<String, String> fil
     Map<String, String> options = section(text, "global");
     options.putAll(section(text, stanza));
     Map<String, String> files = new TreeMap<>();
+    Set<String> missing = new TreeSet<>();
     options.forEach(
         (option, path) -> {
           Matcher inside = installed.matcher(path);
           String name =
               call.action().equals("validate") && inside.matches() ? inside.group(1) : path;
-          if (CERTIFICATE.matcher(option).matches()
-              && !name.startsWith("/")
-              && isInFolder.test(name)) {
-            files.put(option, call.folder() + "/" + name);
+          if (CERTIFICATE.matcher(option).matches() && !name.startsWith("/")) {
+            if (isInFolder.test(name)) {
+              files.put(option, call.folder() + "/" + name);
+            } else {
+              missing.add(name);
+            }
           }
         });
-    return new BackrestConfig(stanza, call.folder() + "/pgbackrest.conf", files);
+    return new BackrestConfig(
+        stanza, call.folder() + "/pgbackrest.conf", files, List.copyOf(missing));
+  }
+
+  /** pgBackRest's error for a missing certificate does not name the file. Ends with a space. */
+  public String missingFilesAdvice() {
+    return missing.stream()
+        .map(
+            name ->
+                "pgbackrest.conf names %s, which the service lacks. Add `secret %s { }` to it. "
+                    .formatted(name, name))
+        .collect(Collectors.joining());
   }
 
   private static Map<String, String> section(String text, String name) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Text;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,7 +65,9 @@ class ConfigurationRulesTest {
   void theArchiveCommandWaitsForAStandbyAndCannotBeReplaced() {
     Parameters parameters =
         new Parameters(Examples.call("start", "STANZA=main KOI_SETTINGS=Archive_Command=true"));
-    assertThat(new SettingsText(parameters, new BackrestConfig("main", "", Map.of())).mainFile())
+    assertThat(
+            new SettingsText(parameters, new BackrestConfig("main", "", Map.of(), List.of()))
+                .mainFile())
         .contains("while test -e \\'/data.koi/unshared\\';")
         .doesNotContain("Archive_Command");
   }
@@ -85,6 +88,24 @@ class ConfigurationRulesTest {
             BackrestConfig.parse(Examples.call(action, "STANZA=main"), text, "ca.crt"::equals)
                 .command("d"))
         .endsWith("pgbackrest.conf'" + (resolved ? " --repo1-host-ca-file='/service/ca.crt'" : ""));
+  }
+
+  @Test
+  void aCertificateThatTheServiceLacksIsNamedOnce() {
+    String text =
+        """
+        [global]
+        repo1-host-ca-file=repository.pem
+        repo1-host-key-file=repository.pem
+        repo1-host-cert-file=ca.crt
+        repo2-storage-ca-file=/etc/tls/ca.crt
+        """;
+    assertThat(
+            BackrestConfig.parse(Examples.call("validate", "STANZA=main"), text, "ca.crt"::equals)
+                .missingFilesAdvice())
+        .isEqualTo(
+            "pgbackrest.conf names repository.pem, which the service lacks."
+                + " Add `secret repository.pem { }` to it. ");
   }
 
   @Test
