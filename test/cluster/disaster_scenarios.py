@@ -132,6 +132,9 @@ class DisasterScenarios:
             self.koi(name, "rejoin", "--yes")
         self.eventually(lambda: self.site.replicating() == "d", "the main site follows d", 2 * PATIENCE)
         print(self.site["a"].run("koi", "status", *CONF).stdout, file=sys.stderr)
+        history = json.loads(self.koi("d", "failovers", "-o", "json").splitlines()[-1])["failovers"]
+        takeover = next(each for each in history if each.get("to") == "d")
+        self.assertTrue(takeover.get("outageIsMinimum") or takeover["outageMillis"] > 0, takeover)
         notice = self.await_problem("a", "LOST_WRITES_KEPT")
         self.assertRegex(notice["text"], self.lost_writes(len(lost)))
         (copy,) = self.site.kept_copies(self.primary)

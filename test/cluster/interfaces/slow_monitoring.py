@@ -16,8 +16,9 @@ from harness.machines import ROOT
 from http_case import HttpCase
 
 SHIPPED = ROOT / "packaging/monitoring"
-# Only a failed or a replicated service has these, or trouble with etcd.
+# Only a failed or a replicated service has these, or trouble with etcd, or a node with a zone.
 NOT_HERE = {
+    "koi_peer_zone",
     "koi_service_failed",
     "koi_replica_lag",
     "koi_replica_lag_seconds",

@@ -193,6 +193,9 @@ public final class FailoverAssembly {
 
   private Failover assemble() {
     Told promoted = nextPromotion(events, epoch);
+    if (promoted != null && promoted.at().isBefore(first.at())) {
+      return endedAfterwards(promoted);
+    }
     Moment until = promoted == null ? null : promoted.at();
     Told over = ending.of(What.RELEASED, What.LAPSED).first();
     Told fault = fault();
@@ -270,6 +273,32 @@ public final class FailoverAssembly {
         all,
         evidence,
         !isStartObserved(fault));
+  }
+
+  /**
+   * The epoch's end was told only after the next promotion, as by a site that returns after a
+   * distant node has taken over. Those events say nothing about the outage.
+   */
+  private Failover endedAfterwards(Told promoted) {
+    RecentEvents next = events.in(epochOf(promoted));
+    Told start = Objects.requireNonNull(next.first());
+    FailoverSteps steps = new FailoverSteps(start.at());
+    steps.attempt(next);
+    steps.scripts(next.of(What.PROMOTED));
+    return new Failover(
+        group,
+        epoch,
+        from,
+        Instant.ofEpochMilli(start.when().date().toEpochMilli()),
+        Cause.NODE_LOST.word(),
+        false,
+        Cause.NODE_LOST.sentence(from) + "." + loss(next),
+        null,
+        null,
+        new Failover.End(nodeOf(promoted), epochOf(promoted), promoted.at().since(start.at())),
+        steps.sorted(),
+        steps.sorted().size(),
+        true);
   }
 
   private boolean daemonStoppedSince(Told since) {

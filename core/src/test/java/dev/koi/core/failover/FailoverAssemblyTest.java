@@ -104,6 +104,14 @@ class FailoverAssemblyTest {
   }
 
   @Test
+  void aSiteThatReturnsAfterATakeoverDoesNotTellItsOutage() {
+    Failover late =
+        failover(B_TAKES_OVER + "50000 c unconfirmed 1 a\n51000 c released 1 a code=daemon-lost");
+    assertThat(summary(late)).isEqualTo("node-lost at 11000: a to b in at least 100");
+    assertThat(steps(late)).containsExactly("grant b 0+10 <granted b>", "promotion b 10+90");
+  }
+
+  @Test
   void aMasterThatWasCutOffServedUntilItDemotedItself() {
     Failover cut =
         failover(
