@@ -47,6 +47,22 @@ class Runner(LifecycleCase):
         self.eventually(lambda: self.site["a"].koi("promote", "d").returncode == 0, "d is promoted")
 
 
+class Replacement(LifecycleCase):
+    names = ("a", "b", "c", "d")
+
+    def test_a_replacement_with_the_wrong_name_is_told_how_to_correct_it(self):
+        self.three()
+        self.stop("c")
+        self.eventually(lambda: self.site["a"].koi("status").returncode == 4, "c is missed")
+        said = self.obeyed(self.site["d"], "join", self.token("a"), "--replace", *CONF)
+        self.assertIn("replaces nothing, and c is still missing", said)
+        self.obeyed(self.site["a"], "member", "remove", "d", "--yes")
+        self.join("d", self.token("a"), "--name", "c", "--replace", "--force")
+        self.eventually(lambda: self.site["a"].koi("status").returncode == 0, "the cluster is whole")
+        nodes = self.obeyed(self.site["a"], "upgrade", "status").splitlines()[3:]
+        self.assertEqual(["a", "b", "c"], [line.split()[0] for line in nodes])
+
+
 class Witness(LifecycleCase):
     def test_a_witness_needs_no_fence_section(self):
         a, b, c = self.site.machines.values()

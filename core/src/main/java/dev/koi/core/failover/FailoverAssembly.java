@@ -236,16 +236,14 @@ public final class FailoverAssembly {
             + (ending.coded(Cause.LEASE_LOST.word()).first() != null && cause == Cause.NODE_LOST
                 ? ". It was running, but reached no quorum and demoted itself."
                 : ".")
-            + (pause.isZero()
-                ? ""
-                : " Its daemon did not run for %s: the machine was paused or overloaded."
-                    .formatted(English.millis(pause)))
+            + (pause.isZero() ? "" : " Its daemon did not run for " + English.millis(pause) + ".")
             + loss(attempts);
     Failover.End end = null;
     if (promoted != null) {
       Told demoting = ending.of(What.DEMOTING).first();
       boolean served = demoting != null && over != null && demoting.at().isBefore(over.at());
-      Moment lost = served && demoting != null && fault == null ? demoting.at() : began;
+      boolean hung = cause == Cause.DAEMON_LOST || !pause.isZero();
+      Moment lost = served && demoting != null && fault == null && !hung ? demoting.at() : began;
       end =
           new Failover.End(
               nodeOf(promoted), epochOf(promoted), atLeastZero(promoted.at().since(lost)));

@@ -1,6 +1,7 @@
 package dev.koi.core.join;
 
 import dev.koi.core.name.NodeName;
+import java.util.List;
 import java.util.Set;
 
 /** Decides whether the bearer of an authentic token may join. */
@@ -24,7 +25,12 @@ public final class JoinPolicy {
    * @param addresses where nodes are heard
    */
   public record Cluster(
-      JoinRecords records, Set<NodeName> members, Set<NodeName> running, Set<String> addresses) {}
+      JoinRecords records, Set<NodeName> members, Set<NodeName> running, Set<String> addresses) {
+
+    boolean knows(NodeName name) {
+      return records.node(name) != null || members.contains(name);
+    }
+  }
 
   public sealed interface Verdict {
 
@@ -46,6 +52,20 @@ public final class JoinPolicy {
     record AddressTaken() implements Verdict {}
   }
 
+  /**
+   * The silent members that an applicant may have meant to replace, if the cluster knows no node of
+   * its own name. Empty otherwise.
+   */
+  public static List<NodeName> meantToReplace(Applicant applicant, Cluster cluster) {
+    if (!applicant.replace() || cluster.knows(applicant.node().name())) {
+      return List.of();
+    }
+    return cluster.members().stream()
+        .filter(name -> !cluster.running().contains(name))
+        .sorted()
+        .toList();
+  }
+
   public static Verdict decide(Applicant applicant, Cluster cluster, long nowSeconds) {
     JoinedNode node = applicant.node();
     JoinRecords.Use use = cluster.records().use(applicant.tokenHash());
@@ -65,9 +85,8 @@ public final class JoinPolicy {
     if (cluster.addresses().contains(node.address())) {
       return new Verdict.AddressTaken();
     }
-    boolean known = recorded != null || cluster.members().contains(node.name());
     boolean reinstalled = recorded != null && recorded.address().equals(node.address());
-    return known && use == null && !reinstalled && !applicant.replace()
+    return cluster.knows(node.name()) && use == null && !reinstalled && !applicant.replace()
         ? new Verdict.NameKnown()
         : new Verdict.Admit();
   }

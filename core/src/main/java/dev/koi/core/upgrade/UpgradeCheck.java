@@ -179,8 +179,16 @@ public record UpgradeCheck(List<Node> nodes) {
           nodes.add(new Node(heard.nameOf(holder.node(), agreed).text(), Role.HOLDER, null, false));
         }
       }
-      heard.peers().values().forEach(peer -> add(peer, Role.RUNNER));
+      heard.peers().values().stream()
+          .filter(peer -> !isReplaced(peer))
+          .forEach(peer -> add(peer, Role.RUNNER));
       return new UpgradeCheck(nodes);
+    }
+
+    private boolean isReplaced(Peer peer) {
+      return !peer.isFresh(now, patience)
+          && heard.called(peer.card().name()).stream()
+              .anyMatch(each -> each.isFresh(now, patience));
     }
   }
 }

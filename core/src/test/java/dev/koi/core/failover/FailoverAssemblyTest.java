@@ -124,6 +124,15 @@ class FailoverAssemblyTest {
   }
 
   @Test
+  void aDaemonThatHungDidNotServeUntilItsOwnDemotion() {
+    String woke =
+        "9200 b silent a silence=200\n10500 a demoting 1 code=lease-lost\n"
+            + "10700 c released 1 a code=daemon-lost\n";
+    assertThat(summary(failover(woke + B_TAKES_OVER)))
+        .isEqualTo("daemon-lost at 9000: a to b in 2100");
+  }
+
+  @Test
   void aDeadDaemonCountsFromTheFirstNodeThatToldOfIt() {
     String released = "10300 c released 1 a code=daemon-lost\n" + B_TAKES_OVER;
     Failover died =
@@ -268,7 +277,7 @@ class FailoverAssemblyTest {
   @Test
   void aPauseOfTheOldMastersDaemonIsNamed() {
     String lost = "10500 a demoting 1 code=lease-lost\n10900 c released 1 a\n";
-    String named = " Its daemon did not run for 532 ms: the machine was paused or overloaded.";
+    String named = " Its daemon did not run for 532 ms.";
     assertThat(failover("10490 a paused silence=532\n" + lost).why()).endsWith("in time." + named);
     assertThat(failover("10490 b paused silence=532\n" + lost).why()).endsWith("in time.");
     assertThat(failover("2000 a paused silence=532\n" + lost).why()).endsWith("in time.");

@@ -57,6 +57,21 @@ class JoinPolicyTest {
   }
 
   @Test
+  void aReplacementUnderAnUnknownNameIsToldTheSilentMembers() {
+    assertThat(meant(B, true)).containsExactly(SILENT);
+    assertThat(meant(B, false)).isEmpty();
+    assertThat(meant(SILENT, true)).isEmpty();
+    admit();
+    assertThat(meant(B, true)).isEmpty();
+  }
+
+  private List<NodeName> meant(NodeName name, boolean replace) {
+    return JoinPolicy.meantToReplace(
+        new Applicant(new JoinedNode(name, true, "10.0.0.9:42012"), "t", "x", 100, replace),
+        new JoinPolicy.Cluster(records, Set.of(A, SILENT), Set.of(A), Set.of()));
+  }
+
+  @Test
   void aKnownNameNeedsReplaceUnlessTheAddressIsTheSame() {
     admit();
     assertThat(decide(NODE, "t2", "x", false, 0)).isEqualTo(new Verdict.Admit());

@@ -11,6 +11,7 @@ import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.lease.Profile;
+import dev.koi.core.message.Card;
 import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.message.Seat;
 import dev.koi.core.name.Epoch;
@@ -57,6 +58,34 @@ class UpgradeCheckTest {
         Peers.node('b', true, 2, HighWater.NONE, new Seat(new UUID(7, 7), Peers.CLUSTER, true));
     assertThat(blockers(Agreed.EMPTY, heard(elector('a', 2), other, elector('c', 2))))
         .containsExactly("b VOTER not heard");
+  }
+
+  @Test
+  void aMachineThatWasReplacedIsNotListedBesideItsSuccessor() {
+    Heartbeat now = elector('b', 2);
+    Card card = now.card();
+    Card former =
+        new Card(
+            Peers.run('x'),
+            card.name(),
+            true,
+            true,
+            0,
+            "v1",
+            Duration.ZERO,
+            null,
+            HighWater.NONE,
+            1);
+    Heard heard =
+        heard(elector('a', 2), now, elector('c', 2))
+            .heartbeat(
+                new Heartbeat(
+                    former, now.claim(), null, List.of(), Duration.ZERO, List.of(), 1, 0, null),
+                NOW.minus(Duration.ofMinutes(1)))
+            .heartbeat(runner('d', 1), NOW.minus(Duration.ofMinutes(1)));
+    assertThat(UpgradeCheck.withStore(MEMBERS, Agreed.EMPTY, heard, PATIENCE, NOW).nodes())
+        .map(node -> node.name() + " " + node.heard())
+        .containsExactly("a true", "b true", "c true", "d false");
   }
 
   @Test

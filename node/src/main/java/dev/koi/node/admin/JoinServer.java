@@ -190,7 +190,7 @@ final class JoinServer {
     switch (JoinPolicy.decide(
         applicant, known(member, now), ports.clock().wall().getEpochSecond())) {
       case JoinPolicy.Verdict.Admit _ -> admit(from, asked, applicant, member, now);
-      case JoinPolicy.Verdict.Repeat _ -> grant(from, asked, member, now);
+      case JoinPolicy.Verdict.Repeat _ -> grant(from, asked, member, List.of(), now);
       case JoinPolicy.Verdict.Expired _ -> {
         Instant expired = Instant.ofEpochSecond(applicant.expiresSeconds());
         refuse(from, asked, "the token expired at " + expired + " by the leader's clock" + another);
@@ -238,6 +238,7 @@ final class JoinServer {
       Moment now) {
     JoinedNode node = applicant.node();
     Command command = JoinRecords.admit(node, applicant.tokenHash(), applicant.attempt());
+    List<String> warnings = replacesNobody(applicant, known(member, now));
     writing = true;
     MemberAdmission.write(
         member,
@@ -247,13 +248,31 @@ final class JoinServer {
           if (done) { // otherwise the joiner asks again
             String role = node.voter() ? "voter" : "runner";
             diary.info("Node " + node.name() + " at " + node.address() + " joined as a " + role);
-            grant(from, asked, member, now);
+            grant(from, asked, member, warnings, now);
           }
         });
   }
 
+  private static List<String> replacesNobody(
+      JoinPolicy.Applicant applicant, JoinPolicy.Cluster known) {
+    NodeName name = applicant.node().name();
+    return JoinPolicy.meantToReplace(applicant, known).stream()
+        .limit(1)
+        .map(
+            lost ->
+                ("the cluster had no node %s, so this one replaces nothing, and %s is still"
+                        + " missing. To take its place, run `koi member remove %s` in the cluster,"
+                        + " and join with a new token and `--name %s --replace --force`")
+                    .formatted(name, lost, name, lost))
+        .toList();
+  }
+
   private void grant(
-      InetSocketAddress from, JoinExchange.Received asked, KeyValueStore member, Moment now) {
+      InetSocketAddress from,
+      JoinExchange.Received asked,
+      KeyValueStore member,
+      List<String> warnings,
+      Moment now) {
     Configuration configuration = cluster.self().configuration();
     Set<Endpoint> transport = new LinkedHashSet<>(configuration.cluster().transport());
     transport.addAll(peers.current(member, now).addresses());
@@ -274,7 +293,7 @@ final class JoinServer {
             List.copyOf(transport),
             List.copyOf(electors),
             configuration.time().profile(),
-            notCopied(configuration),
+            Stream.concat(warnings.stream(), notCopied(configuration).stream()).toList(),
             configuration.cluster().tiebreak(),
             // An older joiner would not understand it.
             Math.min(member.requiredLevel(), asked.request().supportedLevel())
