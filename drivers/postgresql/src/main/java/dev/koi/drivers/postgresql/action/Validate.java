@@ -17,6 +17,7 @@ import dev.koi.drivers.postgresql.io.PoolerConsole;
 import dev.koi.drivers.postgresql.io.Repository;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.Trial;
+import dev.koi.drivers.postgresql.plan.BackrestConfig;
 import dev.koi.drivers.postgresql.plan.Pooler;
 import dev.koi.drivers.postgresql.plan.RepositoryRules;
 import dev.koi.drivers.postgresql.plan.SettingsRules;
@@ -130,9 +131,13 @@ public record Validate(Instance pg) {
     Invocation call = pg.call();
     Repository repository = new Repository(pg);
     Backrest backrest = new Backrest(pg);
+    BackrestConfig config = backrest.config();
+    if (config.losesFile(call) && !call.catchesUp()) {
+      refuse(config.missingFilesAdvice().strip());
+    }
     boolean changed =
         call.changes("STANZA", "REHEARSAL", "pgbackrest.conf")
-            || backrest.config().files().values().stream().anyMatch(call::changes);
+            || config.files().values().stream().anyMatch(call::changes);
     if (changed && !call.catchesUp()) {
       checkRepositories(repository);
     } else if (repository.note().state() == RepositoryNote.State.FAILING) {

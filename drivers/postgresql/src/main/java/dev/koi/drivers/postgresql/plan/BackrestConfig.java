@@ -56,6 +56,11 @@ public record BackrestConfig(
         stanza, call.folder() + "/pgbackrest.conf", files, List.copyOf(missing));
   }
 
+  /** Whether the change that is validated removes a certificate that is still in use. */
+  public boolean losesFile(Invocation call) {
+    return call.has("KOI_CHANGED") && missing.stream().anyMatch(call::changes);
+  }
+
   /** pgBackRest's error for a missing certificate does not name the file. Ends with a space. */
   public String missingFilesAdvice() {
     return missing.stream()

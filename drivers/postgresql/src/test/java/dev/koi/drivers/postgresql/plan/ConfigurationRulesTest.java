@@ -108,6 +108,21 @@ class ConfigurationRulesTest {
                 + " Add `secret repository.pem { }` to it. ");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "gone.pem, KOI_CHANGED=gone.pem, true",
+    "/etc/koi/services/85-db/gone.pem, KOI_CHANGED=gone.pem, true",
+    "gone.pem, KOI_CHANGED=PORT, false",
+    "gone.pem, PORT=5432, false",
+    "ca.crt, KOI_CHANGED=ca.crt, false"
+  })
+  void aChangeMayNotRemoveACertificateThatIsInUse(String path, String variable, boolean refused) {
+    var call = Examples.call("validate", "STANZA=main " + variable);
+    String text = "[global]\nrepo1-host-ca-file=" + path;
+    assertThat(BackrestConfig.parse(call, text, "ca.crt"::equals).losesFile(call))
+        .isEqualTo(refused);
+  }
+
   @Test
   void accessRulesSurroundTheAdministratorsAndAreWrittenOnce() {
     AccessRules rules =
