@@ -19,10 +19,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -33,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 public final class FailoverAssembly {
 
   /** The kinds of events that are read for every group. */
-  public static final Set<String> OF_CLUSTER =
+  public static final List<String> OF_CLUSTER =
       Stream.of(
               What.LEADER,
               What.LEADER_LOST,
@@ -43,7 +41,7 @@ public final class FailoverAssembly {
               What.STOPS,
               What.ORDER)
           .map(What::word)
-          .collect(Collectors.toUnmodifiableSet());
+          .toList();
 
   /** How long before the end of an epoch its cause is looked for. */
   private static final Duration LOOK_BACK = Duration.ofMinutes(1);

@@ -126,8 +126,11 @@ class FailoverAssemblyTest {
   @Test
   void aDaemonThatHungDidNotServeUntilItsOwnDemotion() {
     String woke =
-        "9200 b silent a silence=200\n10500 a demoting 1 code=lease-lost\n"
-            + "10700 c released 1 a code=daemon-lost\n";
+        """
+        9200 b silent a silence=200
+        10500 a demoting 1 code=lease-lost
+        10700 c released 1 a code=daemon-lost
+        """;
     assertThat(summary(failover(woke + B_TAKES_OVER)))
         .isEqualTo("daemon-lost at 9000: a to b in 2100");
   }
