@@ -53,7 +53,7 @@ class StandbyTest(BusyCase):
             output,
         )
         self.assertRegex(output, "KOI_NOTICE .* extensions .*: autoinc 99\n")
-        self.assertRegex(output, 'KOI_NOTICE .* Indexes may be wrong .*: "und-x-icu"\n')
+        self.assertRegex(output, 'KOI_NOTICE .* Indexes may be .*: "und-x-icu" in the database postgres\n')
 
     def test_lower_minor_version_is_named(self) -> None:
         self.form_with("", self.b)
