@@ -263,7 +263,7 @@ public final class Controller {
 
   /** See {@link Agreement#mayLeave}. */
   public boolean mayLeave(Moment now) {
-    return agreement.mayLeave(now);
+    return agreement.mayLeave(state.agreed(), state.heard(), now);
   }
 
   /** This node stops. */

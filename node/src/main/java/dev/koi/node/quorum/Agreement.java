@@ -81,7 +81,7 @@ public interface Agreement {
   void gone(NodeId node, Heard heard, Moment now);
 
   /** This node stops: whether it may go now. A leader has someone else lead first, where that is possible. */
-  boolean mayLeave(Moment now);
+  boolean mayLeave(Agreed state, Heard heard, Moment now);
 
   /**
    * This leader cannot do something that another might.

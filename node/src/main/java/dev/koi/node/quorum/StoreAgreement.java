@@ -177,7 +177,7 @@ public final class StoreAgreement implements Agreement {
 
   /** Who is told to stand does so at once, so nobody waits for an election time-out. */
   @Override
-  public boolean mayLeave(Moment now) {
+  public boolean mayLeave(Agreed state, Heard heard, Moment now) {
     if (!store.leads() || !isSettled()) {
       return !store.leads();
     }

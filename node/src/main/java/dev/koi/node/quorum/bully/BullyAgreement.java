@@ -41,7 +41,7 @@ public final class BullyAgreement implements Agreement {
 
   private boolean knowsPeer;
   private boolean peerTakesOver;
-  private @Nullable Moment leavesBy;
+  private @Nullable Moment leavingSince;
 
   /** The level of the state that this node leads with. */
   private int level = FeatureLevel.INITIAL;
@@ -193,11 +193,23 @@ public final class BullyAgreement implements Agreement {
   }
 
   @Override
-  public boolean mayLeave(Moment now) {
-    if (leavesBy == null) {
-      leavesBy = now.plus(self.electorWait());
+  public boolean mayLeave(Agreed state, Heard heard, Moment now) {
+    if (leavingSince == null) {
+      leavingSince = now;
     }
-    return !peerTakesOver || !now.isBefore(leavesBy);
+    if (peerTakesOver && now.isBefore(leavingSince.plus(self.electorWait()))) {
+      return false;
+    }
+    return !isSuccessorBehind(state, heard, now) || !now.isBefore(leavingSince.plus(self.patience()));
+  }
+
+  /** The last heartbeat can be lost, or arrive after the farewell. The latest changes would be lost with it. */
+  private boolean isSuccessorBehind(Agreed state, Heard heard, Moment now) {
+    return leads()
+        && Bully.successor(settings(), heard, now)
+            .map(peer -> peer.heartbeat().agreed())
+            .filter(copy -> copy.revision() < state.revision())
+            .isPresent();
   }
 
   /** The electors' own rank decides, and would have it lead again. */
