@@ -155,6 +155,13 @@ final class Oracle {
     }
   }
 
+  /** Whether something is still promoted on a node that was {@link #orphaned}. */
+  boolean hasOrphans(String node) {
+    return groups.values().stream()
+        .flatMap(group -> group.orphans.stream())
+        .anyMatch(master -> master.node().equals(node));
+  }
+
   /** Somebody looks after a node again, for long enough: what is still promoted there is excused no more. */
   void relieved(long at, String node) {
     groups.forEach((name, group) -> group.relieved(at, name, node));

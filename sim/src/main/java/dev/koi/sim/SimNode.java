@@ -59,6 +59,9 @@ final class SimNode {
   /** The last daemon could not begin: neither it nor its guards have looked after anything. */
   private boolean gaveUp;
 
+  /** Its guards began after those of an epoch were lost. Only a daemon ends that epoch (SAFETY R7). */
+  private boolean guardsCameLater;
+
   private long watches;
 
   /** Its last daemon died in maintenance: what an earlier one left is nobody's business until the next. */
@@ -170,6 +173,7 @@ final class SimNode {
     }
     note("daemon starts");
     gaveUp = false;
+    guardsCameLater = scene.oracle().hasOrphans(name());
     Life fresh = new Life(scene, this, chance.fork());
     life = fresh;
     handovers = new SimHandovers(scene, this, fresh, null, takeoverFailure);
@@ -376,7 +380,8 @@ final class SimNode {
 
   private boolean isWatched() {
     GuardHouse guards = boot == null ? null : boot.guards;
-    return (life != null && life.isAwake()) || (!gaveUp && guards != null && guards.isWatching());
+    boolean uninformed = gaveUp || (guardsCameLater && scene.oracle().hasOrphans(name()));
+    return (life != null && life.isAwake()) || (!uninformed && guards != null && guards.isWatching());
   }
 
   /** The daemon alone is killed. */

@@ -54,6 +54,28 @@ class GuardedTest {
     assertThat(far.said).anyMatch(line -> line.contains("released by " + master.name()));
   }
 
+  /** SAFETY R7. The overlap until then is outside the promise, and the oracle must not report it. */
+  @Test
+  void anEpochThatLostDaemonAndGuardsIsEndedByTheFirstDaemonThatLivesLongEnough() {
+    Distance far = new Distance(1, true, true);
+    SimNode master = master(far);
+    far.cut(master, true);
+    master.strikeGuard(0, true);
+    master.strikeGuard(1, true);
+    master.killDaemon();
+    far.pass(Duration.ofMillis(200));
+    master.startDaemon();
+    far.pass(Duration.ofMillis(50));
+    master.killDaemon();
+    far.pass(Duration.ofSeconds(8));
+    assertThat(master.scripts().isMaster()).isTrue();
+
+    master.startDaemon();
+    far.pass(Duration.ofSeconds(3));
+    assertThat(master.scripts().isMaster()).isFalse();
+    far.end();
+  }
+
   @Test
   void oneGuardIsEnough() {
     Distance far = new Distance(2, false, true);
