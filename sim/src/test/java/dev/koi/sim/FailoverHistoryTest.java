@@ -198,6 +198,20 @@ class FailoverHistoryTest {
         .getFirst();
   }
 
+  @Test
+  void aMasterKeepsItsAgeUnderALeaderThatStartedLater() {
+    cluster.settle();
+    cluster.move("web", "c");
+    cluster.world.pass(Duration.ofSeconds(20));
+    Instant since = cluster.group("web").since();
+    cluster.restart("a");
+    cluster.ask(Request.about(Command.MEMBER_TRANSFER, "a"));
+    cluster.settle();
+
+    assertThat(cluster.status().leader()).isEqualTo("a");
+    assertThat(cluster.group("web").since()).isNotNull().isEqualTo(since);
+  }
+
   private List<Failover> failovers(String node) {
     Request request =
         Request.ofExplain(Command.FAILOVERS, "web", null, new ExplainRequest(10, null));

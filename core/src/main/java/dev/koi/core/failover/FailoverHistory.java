@@ -1,13 +1,17 @@
 package dev.koi.core.failover;
 
 import dev.koi.core.message.Failover;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The latest failovers, newest first.
@@ -33,6 +37,23 @@ public record FailoverHistory(List<Failover> entries) {
     List<Failover> all = new ArrayList<>(byId.values());
     all.sort(Comparator.comparing(Failover::began).thenComparing(Failover::ended).reversed());
     return new FailoverHistory(all.subList(0, Math.min(MOST, all.size())));
+  }
+
+  /** When the holder of an epoch became master; null if no failover on record ended with it. */
+  public @Nullable Instant promotion(GroupName group, Epoch epoch) {
+    for (Failover entry : entries) {
+      Failover.End end = entry.end();
+      if (end != null && end.epoch().equals(epoch) && entry.group().equals(group)) {
+        // The outage of a planned move begins later than the move does.
+        Duration took = end.outage();
+        for (Failover.Step step : entry.steps()) {
+          Duration ended = step.start().plus(step.took());
+          took = ended.compareTo(took) > 0 ? ended : took;
+        }
+        return entry.began().plus(took);
+      }
+    }
+    return null;
   }
 
   public List<Failover> of(GroupName group) {

@@ -28,6 +28,34 @@ class FailoverHistoryTest {
     assertThat(history.with(List.of(web)).of(WEB)).containsExactly(web);
   }
 
+  @Test
+  void aPromotionIsDatedByItsStepWhenTheOutageBeganLate() {
+    Failover.Step promotion =
+        new Failover.Step(
+            "promotion", "b", null, Duration.ofSeconds(40), Duration.ofSeconds(1), false, null);
+    Failover.End end = new Failover.End("b", new Epoch(2), Duration.ofSeconds(2));
+    Failover move =
+        new Failover(
+            DB,
+            new Epoch(1),
+            "a",
+            Instant.EPOCH,
+            "move",
+            true,
+            "",
+            null,
+            null,
+            end,
+            List.of(promotion),
+            1,
+            false);
+    FailoverHistory history = FailoverHistory.EMPTY.with(List.of(move));
+
+    assertThat(history.promotion(DB, new Epoch(2))).isEqualTo(Instant.ofEpochSecond(41));
+    assertThat(history.promotion(DB, new Epoch(1))).isNull();
+    assertThat(history.promotion(WEB, new Epoch(2))).isNull();
+  }
+
   /** Electors exchange versions in any order, and must end with the same one. */
   @Test
   void theBetterVersionStaysWhicheverCameFirst() {

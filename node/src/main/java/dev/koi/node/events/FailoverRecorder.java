@@ -12,6 +12,7 @@ import dev.koi.node.port.HistoryFile;
 import dev.koi.wire.datagram.HistoryCodec;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -168,6 +169,11 @@ public final class FailoverRecorder {
   public @Nullable String grantOf(GroupName group, Epoch epoch) {
     return FailoverAssembly.grantOf(
         epoch, ofGroups.getOrDefault(group, List.of()), history.of(group));
+  }
+
+  /** See {@link FailoverHistory#promotion}. It knows only what was assembled by now. */
+  public @Nullable Instant promotion(GroupName group, Epoch epoch) {
+    return history.promotion(group, epoch);
   }
 
   private void keep(List<Failover> entries) {

@@ -14,6 +14,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
+import dev.koi.node.events.FailoverRecorder;
 import dev.koi.node.port.Clock;
 import dev.koi.wire.api.Phase;
 import java.time.Duration;
@@ -38,6 +39,7 @@ final class PhaseTracker {
 
   private final ClusterView cluster;
   private final Clock clock;
+  private final FailoverRecorder failovers;
   private final Map<GroupName, Since> phases = new HashMap<>();
   private @Nullable Moment sampled;
   private long revision;
@@ -48,7 +50,8 @@ final class PhaseTracker {
    */
   private record Since(Phase phase, Epoch epoch, Instant at) {}
 
-  PhaseTracker(ClusterView cluster, Clock clock) {
+  PhaseTracker(ClusterView cluster, Clock clock, FailoverRecorder failovers) {
+    this.failovers = failovers;
     this.cluster = cluster;
     this.clock = clock;
   }
@@ -66,7 +69,7 @@ final class PhaseTracker {
     Situation at = cluster.situation(now);
     for (GroupName group : groups) {
       Phase phase = phase(group, at, now);
-      if (since(group, phase) == null) {
+      if (firstSeen(group, phase) == null) {
         phases.put(group, new Since(phase, cluster.agreed().group(group).epoch(), clock.wall()));
       }
       idle &= phase != Phase.GRANTED && phase != Phase.PROMOTING && phase != Phase.DEMOTING;
@@ -89,8 +92,17 @@ final class PhaseTracker {
     return own;
   }
 
-  /** When the group entered this phase in its present epoch; null if that was not sampled yet. */
+  /**
+   * When the group entered this phase in its present epoch; null if that is not known yet. The
+   * history dates a master, which may be older than this daemon.
+   */
   @Nullable Instant since(GroupName group, Phase phase) {
+    Epoch epoch = cluster.agreed().group(group).epoch();
+    Instant promoted = phase == Phase.PROMOTED ? failovers.promotion(group, epoch) : null;
+    return promoted == null ? firstSeen(group, phase) : promoted.truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  private @Nullable Instant firstSeen(GroupName group, Phase phase) {
     Since since = phases.get(group);
     boolean same =
         since != null

@@ -21,6 +21,7 @@ import dev.koi.core.status.Assessment;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
+import dev.koi.node.events.FailoverRecorder;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Path;
 import dev.koi.node.port.Clock;
@@ -66,13 +67,13 @@ public final class StatusBuilder {
 
   /** With what drills have found about a group. */
   public StatusBuilder(
-      ClusterView cluster, Clock clock, HealthMonitor health,
+      ClusterView cluster, Clock clock, HealthMonitor health, FailoverRecorder failovers,
       BiFunction<GroupName, Moment, List<ProofView>> proofs) {
     this.proofs = proofs;
     this.health = health;
     this.cluster = cluster;
     this.clock = clock;
-    this.phases = new PhaseTracker(cluster, clock);
+    this.phases = new PhaseTracker(cluster, clock, failovers);
     this.problems = new ProblemList(cluster, clock);
   }
 
