@@ -63,6 +63,11 @@ public final class TimedScripts implements Scripts {
   }
 
   @Override
+  public void changed(String folder) {
+    scripts.changed(folder);
+  }
+
+  @Override
   public void terminate(long id) {
     scripts.terminate(id);
   }

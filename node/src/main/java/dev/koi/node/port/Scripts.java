@@ -26,6 +26,9 @@ public interface Scripts {
   /** Keeps the group's secrets out of the log, also for scripts that run already. Replaces earlier ones. */
   default void conceal(GroupName group, Redaction secrets) {}
 
+  /** A service's files may have changed, so its next checks must run the scripts, and not use a channel. */
+  default void changed(String folder) {}
+
   /** Asks the script's process group to end (SIGTERM). Nothing happens if it ended already. */
   void terminate(long id);
 

@@ -79,12 +79,17 @@ public final class ChannelScripts implements Scripts, AutoCloseable {
   @Override
   public synchronized void launch(Launch launch) {
     if (!ChannelRules.isPeriodicCheck(launch)) {
-      withdraw(offers.remove(new Check(launch.folder(), "status")));
-      withdraw(offers.remove(new Check(launch.folder(), "position")));
+      changed(launch.folder());
       scripts.launch(launch);
     } else if (!ask(launch)) {
       scripts.launch(listens() ? offered(launch) : launch);
     }
+  }
+
+  @Override
+  public synchronized void changed(String folder) {
+    withdraw(offers.remove(new Check(folder, "status")));
+    withdraw(offers.remove(new Check(folder, "position")));
   }
 
   private static Check check(Launch launch) {

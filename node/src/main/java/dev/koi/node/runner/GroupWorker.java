@@ -512,6 +512,7 @@ final class GroupWorker implements WorkerState {
       copiesOfRemoved = found.copiesOfRemoved();
       reporter.found(found);
       secrets.found(found);
+      found.services().forEach(service -> launching.scripts().changed(service.folder()));
     }
     List<ServiceSpec> found = shelf.look(look);
     boolean resumes = rollout.scanned();

@@ -68,6 +68,11 @@ record WorkerScripts(Scripts launcher, GroupName group, long serial) implements 
   }
 
   @Override
+  public void changed(String folder) {
+    launcher.changed(folder);
+  }
+
+  @Override
   public void terminate(long id) {
     launcher.terminate(global(id));
   }

@@ -120,6 +120,15 @@ class ChannelScriptsTest {
   }
 
   @Test
+  void aChangedFolderClosesIt() throws IOException {
+    try (SocketChannel channel = open()) {
+      scripts.changed("/");
+      assertThat(receive(channel)).isEmpty();
+      assertThat(run("status")).startsWith("script");
+    }
+  }
+
+  @Test
   void aCallThatIsUnderWayOutlastsAnotherAction() throws IOException {
     try (SocketChannel channel = open()) {
       ask(channel);
