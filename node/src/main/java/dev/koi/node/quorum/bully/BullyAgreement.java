@@ -203,7 +203,7 @@ public final class BullyAgreement implements Agreement {
     return !isSuccessorBehind(state, heard, now) || !now.isBefore(leavingSince.plus(self.patience()));
   }
 
-  /** The last heartbeat can be lost, or arrive after the farewell. The latest changes would be lost with it. */
+  /** The last heartbeat has the latest changes, and can be lost or arrive after the farewell. */
   private boolean isSuccessorBehind(Agreed state, Heard heard, Moment now) {
     return leads()
         && Bully.successor(settings(), heard, now)
