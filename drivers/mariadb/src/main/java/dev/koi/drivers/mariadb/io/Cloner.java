@@ -15,6 +15,7 @@ import java.io.OutputStream;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -91,8 +92,9 @@ public record Cloner(Instance db, Master master) {
       SealedStream.Frame frame = stream.receive(in);
       try (OutputStream out = tool.getOutputStream()) {
         for (; frame.kind() == SealedStream.Kind.DATA; frame = stream.receive(in)) {
-          received += frame.bytes().remaining();
-          out.write(Packets.take(frame.bytes(), frame.bytes().remaining()));
+          ByteBuffer bytes = frame.bytes();
+          received += bytes.remaining();
+          out.write(bytes.array(), bytes.position(), bytes.remaining());
           progress.accept("copied " + (received >> 20) + " MB");
         }
       } catch (IOException e) {

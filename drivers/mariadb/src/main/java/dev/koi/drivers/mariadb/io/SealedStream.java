@@ -1,15 +1,13 @@
 package dev.koi.drivers.mariadb.io;
 
+import static dev.koi.drivers.mariadb.io.FrameCipher.TAG_BYTES;
+
 import dev.koi.drivers.mariadb.plan.Identities;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.security.GeneralSecurityException;
-import javax.crypto.Cipher;
-import javax.crypto.spec.GCMParameterSpec;
-import javax.crypto.spec.SecretKeySpec;
 
 /**
  * Carries a copy between two nodes, encrypted and authenticated with a key that is used once. Its
@@ -17,7 +15,8 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class SealedStream {
   private static final int CHUNK_BYTES = 1 << 16;
-  private static final int TAG_BYTES = 16;
+  private static final int KIND_AT = Integer.BYTES;
+  private static final int DATA_AT = KIND_AT + 1;
 
   /** What a frame holds. */
   public enum Kind {
@@ -26,22 +25,31 @@ public final class SealedStream {
     FAILED
   }
 
-  /** A part of the copy, its end, or the sender's error. */
+  /** A part of the copy, its end, or the sender's error. The next frame overwrites its bytes. */
   public record Frame(Kind kind, ByteBuffer bytes) {}
 
-  private final SecretKeySpec key;
+  private final FrameCipher cipher;
+  private final byte[] key;
+  private final byte[] frame = new byte[DATA_AT + CHUNK_BYTES + TAG_BYTES];
   private long count;
 
   public SealedStream(String secret, String nonce) {
-    key = new SecretKeySpec(Identities.digest("copy " + nonce + " " + secret), "AES");
+    this(secret, nonce, FrameCipher.fastest());
+  }
+
+  SealedStream(String secret, String nonce, FrameCipher cipher) {
+    this.cipher = cipher;
+    key = Identities.digest("copy " + nonce + " " + secret);
   }
 
   public void send(OutputStream out, Kind kind, byte[] bytes, int length) throws IOException {
-    byte[] plain = new byte[1 + Math.min(length, CHUNK_BYTES)];
-    plain[0] = (byte) kind.name().charAt(0);
-    System.arraycopy(bytes, 0, plain, 1, plain.length - 1);
-    byte[] sealed = apply(Cipher.ENCRYPT_MODE, plain);
-    out.write(ByteBuffer.allocate(4 + sealed.length).putInt(sealed.length).put(sealed).array());
+    int taken = Math.min(length, CHUNK_BYTES);
+    ByteBuffer.wrap(frame)
+        .putInt(1 + taken + TAG_BYTES)
+        .put((byte) kind.name().charAt(0))
+        .put(bytes, 0, taken);
+    cipher.encrypt(key, nextNonce(), frame, KIND_AT, 1 + taken);
+    out.write(frame, 0, DATA_AT + taken + TAG_BYTES);
   }
 
   public void sendAll(InputStream in, OutputStream out) throws IOException {
@@ -56,21 +64,15 @@ public final class SealedStream {
     if (length <= TAG_BYTES || length > 1 + CHUNK_BYTES + TAG_BYTES) {
       throw new IOException("it is not a copy from koi");
     }
-    byte[] sealed = new byte[length];
-    in.readFully(sealed);
-    byte[] plain = apply(Cipher.DECRYPT_MODE, sealed);
-    Kind kind = plain[0] == 'D' ? Kind.DATA : plain[0] == 'E' ? Kind.END : Kind.FAILED;
-    return new Frame(kind, ByteBuffer.wrap(plain, 1, plain.length - 1));
+    in.readFully(frame, KIND_AT, length);
+    if (!cipher.decrypt(key, nextNonce(), frame, KIND_AT, length - TAG_BYTES)) {
+      throw new IOException("the copy was changed on its way, or has another key");
+    }
+    Kind kind = frame[KIND_AT] == 'D' ? Kind.DATA : frame[KIND_AT] == 'E' ? Kind.END : Kind.FAILED;
+    return new Frame(kind, ByteBuffer.wrap(frame, DATA_AT, length - TAG_BYTES - 1));
   }
 
-  private byte[] apply(int mode, byte[] bytes) throws IOException {
-    try {
-      Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-      byte[] number = ByteBuffer.allocate(12).putLong(count++).array();
-      cipher.init(mode, key, new GCMParameterSpec(TAG_BYTES * 8, number));
-      return cipher.doFinal(bytes);
-    } catch (GeneralSecurityException e) {
-      throw new IOException("the copy was changed on its way, or has another key", e);
-    }
+  private byte[] nextNonce() {
+    return ByteBuffer.allocate(12).putLong(count++).array();
   }
 }

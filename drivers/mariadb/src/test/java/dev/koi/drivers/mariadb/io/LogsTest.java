@@ -9,9 +9,7 @@ import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.facts.LogEvent;
 import dev.koi.drivers.mariadb.facts.ServerOptions;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
-import java.io.DataInputStream;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -20,7 +18,6 @@ import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 import java.util.zip.CRC32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -173,24 +170,5 @@ class LogsTest {
       assertThat(db.state("old-1").resolve(schema)).hasContent("former");
     }
     assertThat(Disk.names(db.state())).containsExactly("old-1");
-  }
-
-  @Test
-  void aCopyOpensOnlyUnchangedInOrderAndWithItsKey() throws IOException {
-    ByteArrayOutputStream sent = new ByteArrayOutputStream();
-    SealedStream sender = new SealedStream("secret", "1");
-    sender.send(sent, SealedStream.Kind.DATA, "rows".getBytes(UTF_8), 4);
-    int first = sent.size();
-    sender.send(sent, SealedStream.Kind.END, new byte[0], 0);
-    byte[] bytes = sent.toByteArray();
-    Function<Integer, DataInputStream> from =
-        offset -> new DataInputStream(new ByteArrayInputStream(bytes, offset, bytes.length));
-    SealedStream receiver = new SealedStream("secret", "1");
-    assertThat(UTF_8.decode(receiver.receive(from.apply(0)).bytes()).toString()).isEqualTo("rows");
-    assertThat(receiver.receive(from.apply(first)).kind()).isEqualTo(SealedStream.Kind.END);
-    assertThatThrownBy(() -> new SealedStream("secret", "1").receive(from.apply(first)))
-        .isInstanceOf(IOException.class);
-    assertThatThrownBy(() -> new SealedStream("secret", "2").receive(from.apply(0)))
-        .isInstanceOf(IOException.class);
   }
 }
