@@ -37,13 +37,22 @@ has_own_options() {
   case $arguments in *"--defaults-file=$STATE/my.cnf"*) ;; *) return 1 ;; esac
 }
 
+# With --help the program enters the data directory, but opens no table. The script `units` runs it so.
+prints_help() {
+  arguments=
+  { read -r arguments <"/proc/$1/cmdline"; } 2>/dev/null || :
+  case $arguments in *--help*) grep -qszx -e --help "/proc/$1/cmdline" ;; *) return 1 ;; esac
+}
+
 # False for a zombie and for a reused pid. The working directory of a process with a capability is hidden,
 # and Debian's unit gives the server one.
 is_server_process() {
-  if [ -e "/proc/$1/cwd" ]; then
-    has_server_name "$1" && { [ "/proc/$1/cwd" -ef "$MARIADB_DATA" ] || has_own_options "$1"; }
+  if ! has_server_name "$1" || prints_help "$1"; then
+    return 1
+  elif [ -e "/proc/$1/cwd" ]; then
+    [ "/proc/$1/cwd" -ef "$MARIADB_DATA" ] || has_own_options "$1"
   else
-    kill -0 "$1" 2>/dev/null && has_server_name "$1" && locks_data "$1"
+    kill -0 "$1" 2>/dev/null && locks_data "$1"
   fi
 }
 

@@ -52,6 +52,33 @@ class AdoptionTest(ScriptsCase):
         self.b.demote("failure")
         self.assertIn("has run outside koi", self.b.run("./position", code=1, KOI_POSITION="final"))
 
+    def test_program_that_only_prints_its_options_is_no_server(self):
+        """The script `units` runs it at each boot, and it works in the data directory."""
+        a, b = self.a, self.b
+        self.form(b)
+        a.demote("failure")
+        b.run("./stop")
+        for node in (a, b):
+            command = [SERVER, "--no-defaults", f"--datadir={node.data}", "--skip-grant-tables"]
+            # It stays, because its output is longer than the pipe.
+            program = self.enterContext(
+                subprocess.Popen(
+                    [*command, "--help", "--verbose"],
+                    stdout=subprocess.PIPE,
+                    bufsize=0,
+                    pipesize=4096,
+                    user="mysql",
+                    group="mysql",
+                )
+            )
+            program.stdout.read(1)
+            self.assertTrue(node.data.samefile(f"/proc/{program.pid}/cwd"))
+            self.assertNotIn("outside", node.status(None, 92))
+            node.run("./start")
+            node.position()
+            node.run("./stop")
+            self.assertIsNone(program.poll())
+
 
 class RefusalTest(ScriptsCase):
     def test_mysql_galera_and_wrong_settings_are_refused_and_nothing_changes(self):

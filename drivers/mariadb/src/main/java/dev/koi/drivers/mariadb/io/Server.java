@@ -49,14 +49,17 @@ public record Server(Instance db) {
     return List.of("mariadbd", "mysqld").contains(Processes.read(pid, "comm"));
   }
 
-  /** Also one whose working directory is hidden, which the scripts know by its lock. */
+  /** The scripts judge one whose working directory is hidden, or which may only print its help. */
   private boolean isAnyServer(long pid) {
+    if (!hasServerName(pid)) {
+      return false;
+    }
     return Files.exists(Processes.path(pid, "cwd"))
+            && !Processes.read(pid, "cmdline").contains("--help")
         ? isServer(pid)
-        : hasServerName(pid)
-            && new Command(db.call(), "/bin/sh", "-c", ". ./lib.sh && is_server_process " + pid)
-                .run()
-                .ok();
+        : new Command(db.call(), "/bin/sh", "-c", ". ./lib.sh && is_server_process " + pid)
+            .run()
+            .ok();
   }
 
   /** Whether one runs in the data directory with an option file that is not koi's. */
