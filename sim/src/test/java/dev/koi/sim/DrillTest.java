@@ -3,6 +3,7 @@ package dev.koi.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.drill.Drill;
+import dev.koi.core.lease.Timing;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Rollout;
@@ -176,11 +177,10 @@ class DrillTest {
     assertAllProven(drill(fault));
     assertThat(probes.crashes > 0).isEqualTo(fault == DrillFault.DAEMON);
     if (fault == DrillFault.SILENCE) {
-      long lease =
-          Stage.lease(cluster.node(home))
-              .electorWait()
-              .minus(Stage.lease(cluster.node(home)).soft())
-              .toMillis();
+      // The master serves until its demotion ends, which is at the hard deadline at the latest.
+      Timing timing = Stage.lease(cluster.node(home));
+      long lease = timing.electorWait().minus(timing.hard()).toMillis();
+      assertThat(failovers()).anyMatch(each -> each.isRehearsed() && !each.planned());
       assertThat(proofs())
           .anyMatch(proof -> proof.fault().equals("silence") && proof.millis() > lease);
     }

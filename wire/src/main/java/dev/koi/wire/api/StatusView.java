@@ -167,7 +167,7 @@ public record StatusView(
         Finding old = LegacyProblems.ofStatus(text, next == null ? "" : next, !notice);
         code = old.code();
         severity = old.severity().word();
-        groups = Stream.ofNullable(old.subjects().group()).toList();
+        groups = groupsOf(old.subjects());
         peers = old.subjects().peers();
         commands = LegacyProblems.commands(text, next);
       }
@@ -185,8 +185,13 @@ public record StatusView(
       Subjects about = found.subjects();
       return new Problem(
           found.text(), node, null, found.next().isEmpty() ? null : found.next(), !found.endangersFailover(),
-          false, found.code(), found.severity().word(), Stream.ofNullable(about.group()).toList(),
+          false, found.code(), found.severity().word(), groupsOf(about),
           about.service(), about.peers(), found.advice().commands());
+    }
+
+    private static List<String> groupsOf(Subjects about) {
+      String group = about.group();
+      return group == null ? List.of() : List.of(group);
     }
 
     public boolean is(ProblemKind kind) {
