@@ -41,7 +41,8 @@ has_own_options() {
 prints_help() {
   arguments=
   { read -r arguments <"/proc/$1/cmdline"; } 2>/dev/null || :
-  case $arguments in *--help*) grep -qszx -e --help "/proc/$1/cmdline" ;; *) return 1 ;; esac
+  case $arguments in *--help* | *'-?'*) ;; *) return 1 ;; esac
+  grep -qszxF -e --help -e '-?' "/proc/$1/cmdline"
 }
 
 # False for a zombie and for a reused pid. The working directory of a process with a capability is hidden,

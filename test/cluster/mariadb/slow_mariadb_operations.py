@@ -58,12 +58,12 @@ class AdoptionTest(ScriptsCase):
         self.form(b)
         a.demote("failure")
         b.run("./stop")
-        for node in (a, b):
+        for node, option in ((a, "--help"), (b, "-?")):
             command = [SERVER, "--no-defaults", f"--datadir={node.data}", "--skip-grant-tables"]
             # It stays, because its output is longer than the pipe.
             program = self.enterContext(
                 subprocess.Popen(
-                    [*command, "--help", "--verbose"],
+                    [*command, option, "--verbose"],
                     stdout=subprocess.PIPE,
                     bufsize=0,
                     pipesize=4096,

@@ -16,7 +16,7 @@ interface FrameCipher {
   boolean decrypt(byte[] key, byte[] nonce, byte[] bytes, int offset, int length);
 
   static FrameCipher fastest() {
-    return OpensslCipher.INSTALLED ? new OpensslCipher() : new OfRuntime();
+    return OpensslCipher.find().orElseGet(OfRuntime::new);
   }
 
   /** The Java runtime's implementation. */

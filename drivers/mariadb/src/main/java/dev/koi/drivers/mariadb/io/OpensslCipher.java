@@ -20,46 +20,43 @@ import java.util.Optional;
  */
 @SuppressWarnings("restricted")
 final class OpensslCipher implements FrameCipher {
-  private static final Optional<SymbolLookup> LIBRARY = library();
-  static final boolean INSTALLED = LIBRARY.isPresent();
-
   // From openssl/evp.h.
   private static final int GET_TAG = 0x10;
   private static final int SET_TAG = 0x11;
 
-  private static final class Evp {
-    static final MethodHandle AES = link("EVP_aes_256_gcm", FunctionDescriptor.of(ADDRESS));
-    static final MethodHandle NEW = link("EVP_CIPHER_CTX_new", FunctionDescriptor.of(ADDRESS));
-    static final MethodHandle FREE =
-        link("EVP_CIPHER_CTX_free", FunctionDescriptor.ofVoid(ADDRESS));
-    static final MethodHandle INIT =
-        link("EVP_CipherInit_ex", status(ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, JAVA_INT));
-    static final MethodHandle UPDATE =
-        link("EVP_CipherUpdate", status(ADDRESS, ADDRESS, ADDRESS, ADDRESS, JAVA_INT));
-    static final MethodHandle FINAL = link("EVP_CipherFinal_ex", status(ADDRESS, ADDRESS, ADDRESS));
-    static final MethodHandle CONTROL =
-        link("EVP_CIPHER_CTX_ctrl", status(ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
+  private final SymbolLookup library = SymbolLookup.libraryLookup("libcrypto.so.3", Arena.global());
+  private final MethodHandle algorithm = link("EVP_aes_256_gcm", FunctionDescriptor.of(ADDRESS));
+  private final MethodHandle create = link("EVP_CIPHER_CTX_new", FunctionDescriptor.of(ADDRESS));
+  private final MethodHandle free = link("EVP_CIPHER_CTX_free", FunctionDescriptor.ofVoid(ADDRESS));
+  private final MethodHandle init =
+      link("EVP_CipherInit_ex", status(ADDRESS, ADDRESS, ADDRESS, ADDRESS, ADDRESS, JAVA_INT));
+  private final MethodHandle update =
+      link("EVP_CipherUpdate", status(ADDRESS, ADDRESS, ADDRESS, ADDRESS, JAVA_INT));
+  private final MethodHandle finish = link("EVP_CipherFinal_ex", status(ADDRESS, ADDRESS, ADDRESS));
+  private final MethodHandle control =
+      link("EVP_CIPHER_CTX_ctrl", status(ADDRESS, JAVA_INT, JAVA_INT, ADDRESS));
 
-    private Evp() {}
+  private OpensslCipher() {}
 
-    private static FunctionDescriptor status(MemoryLayout... arguments) {
-      return FunctionDescriptor.of(JAVA_INT, arguments);
-    }
-
-    /** A critical call may use the arrays of the heap. OpenSSL keeps no pointer to them. */
-    private static MethodHandle link(String name, FunctionDescriptor type) {
-      return Linker.nativeLinker()
-          .downcallHandle(
-              LIBRARY.orElseThrow().findOrThrow(name), type, Linker.Option.critical(true));
+  /** Empty if the library is missing, or if its configuration offers no AES-GCM. */
+  static Optional<FrameCipher> find() {
+    try {
+      FrameCipher cipher = new OpensslCipher();
+      cipher.encrypt(new byte[32], new byte[12], new byte[1 + TAG_BYTES], 0, 1);
+      return Optional.of(cipher);
+    } catch (IllegalArgumentException | IllegalStateException _) {
+      return Optional.empty();
     }
   }
 
-  private static Optional<SymbolLookup> library() {
-    try {
-      return Optional.of(SymbolLookup.libraryLookup("libcrypto.so.3", Arena.global()));
-    } catch (IllegalArgumentException _) {
-      return Optional.empty();
-    }
+  private static FunctionDescriptor status(MemoryLayout... arguments) {
+    return FunctionDescriptor.of(JAVA_INT, arguments);
+  }
+
+  /** A critical call may use the arrays of the heap. OpenSSL keeps no pointer to them. */
+  private MethodHandle link(String name, FunctionDescriptor type) {
+    return Linker.nativeLinker()
+        .downcallHandle(library.findOrThrow(name), type, Linker.Option.critical(true));
   }
 
   @Override
@@ -72,28 +69,27 @@ final class OpensslCipher implements FrameCipher {
     return apply(false, key, nonce, ofArray(bytes).asSlice(offset), length);
   }
 
-  private static boolean apply(
+  private boolean apply(
       boolean encrypts, byte[] key, byte[] nonce, MemorySegment text, int length) {
     MemorySegment tag = text.asSlice(length, TAG_BYTES);
     MemorySegment written = ofArray(new int[1]);
     try {
-      MemorySegment aes = (MemorySegment) Evp.AES.invokeExact();
-      MemorySegment context = (MemorySegment) Evp.NEW.invokeExact();
+      MemorySegment aes = (MemorySegment) algorithm.invokeExact();
+      MemorySegment context = (MemorySegment) create.invokeExact();
       require(context.equals(NULL) ? 0 : 1);
       try {
         int direction = encrypts ? 1 : 0;
         require(
-            (int)
-                Evp.INIT.invokeExact(context, aes, NULL, ofArray(key), ofArray(nonce), direction));
-        require((int) Evp.UPDATE.invokeExact(context, text, written, text, length));
+            (int) init.invokeExact(context, aes, NULL, ofArray(key), ofArray(nonce), direction));
+        require((int) update.invokeExact(context, text, written, text, length));
         if (!encrypts) {
-          require((int) Evp.CONTROL.invokeExact(context, SET_TAG, TAG_BYTES, tag));
+          require((int) control.invokeExact(context, SET_TAG, TAG_BYTES, tag));
         }
         // GCM writes nothing in this call.
-        return (int) Evp.FINAL.invokeExact(context, tag, written) == 1
-            && (!encrypts || (int) Evp.CONTROL.invokeExact(context, GET_TAG, TAG_BYTES, tag) == 1);
+        return (int) finish.invokeExact(context, tag, written) == 1
+            && (!encrypts || (int) control.invokeExact(context, GET_TAG, TAG_BYTES, tag) == 1);
       } finally {
-        Evp.FREE.invokeExact(context);
+        free.invokeExact(context);
       }
     } catch (Throwable e) {
       throw new IllegalStateException("AES-GCM of libcrypto failed", e);

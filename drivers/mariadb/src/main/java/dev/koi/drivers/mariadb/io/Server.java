@@ -54,8 +54,10 @@ public record Server(Instance db) {
     if (!hasServerName(pid)) {
       return false;
     }
+    String line = Processes.read(pid, "cmdline");
     return Files.exists(Processes.path(pid, "cwd"))
-            && !Processes.read(pid, "cmdline").contains("--help")
+            && !line.contains("--help")
+            && !line.contains("-?")
         ? isServer(pid)
         : new Command(db.call(), "/bin/sh", "-c", ". ./lib.sh && is_server_process " + pid)
             .run()

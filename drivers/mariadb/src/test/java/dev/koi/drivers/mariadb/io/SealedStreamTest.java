@@ -9,10 +9,14 @@ import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -65,9 +69,34 @@ class SealedStreamTest {
     }
   }
 
+  /** Sends the first frame in a JVM of its own, because libcrypto reads its configuration once. */
+  static final class Sender {
+    public static void main(String[] arguments) throws IOException {
+      new SealedStream("secret", "1")
+          .send(System.out, SealedStream.Kind.DATA, "rows".getBytes(UTF_8), 4);
+    }
+  }
+
+  @Test
+  void aLibcryptoThatIsConfiguredWithoutCiphersIsNotUsed(@TempDir Path folder) throws IOException {
+    String onlyBase = "openssl_conf=a\n[a]\nproviders=b\n[b]\nbase=c\n[c]\nactivate=1\n";
+    ProcessBuilder sender =
+        new ProcessBuilder(
+            System.getProperty("java.home") + "/bin/java",
+            "--enable-native-access=ALL-UNNAMED",
+            "-cp",
+            System.getProperty("java.class.path"),
+            Sender.class.getName());
+    sender
+        .environment()
+        .put("OPENSSL_CONF", Files.writeString(folder.resolve("cnf"), onlyBase).toString());
+    assertThat(sender.start().getInputStream())
+        .hasBinaryContent(Arrays.copyOf(RELEASED, SECOND_FRAME));
+  }
+
   @Test
   void aNodeWithoutLibcryptoReadsManyFramesOfOneWithIt() throws IOException {
-    assumeTrue(OpensslCipher.INSTALLED, "libcrypto 3 is missing");
+    assumeTrue(OpensslCipher.find().isPresent(), "libcrypto 3 is missing");
     assertThat(FrameCipher.fastest()).isInstanceOf(OpensslCipher.class);
     byte[] copy = new byte[200_001];
     new Random(1).nextBytes(copy);
