@@ -94,7 +94,7 @@ public record Cloner(Instance db, Master master) {
         for (; frame.kind() == SealedStream.Kind.DATA; frame = stream.receive(in)) {
           ByteBuffer bytes = frame.bytes();
           received += bytes.remaining();
-          out.write(bytes.array(), bytes.position(), bytes.remaining());
+          out.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
           progress.accept("copied " + (received >> 20) + " MB");
         }
       } catch (IOException e) {
