@@ -55,13 +55,13 @@ public record Server(Instance db) {
       return false;
     }
     String line = Processes.read(pid, "cmdline");
-    return Files.exists(Processes.path(pid, "cwd"))
-            && !line.contains("--help")
-            && !line.contains("-?")
-        ? isServer(pid)
-        : new Command(db.call(), "/bin/sh", "-c", ". ./lib.sh && is_server_process " + pid)
-            .run()
-            .ok();
+    boolean mayPrintHelp = line.contains("--help") || line.contains("-?");
+    if (!mayPrintHelp && Files.exists(Processes.path(pid, "cwd"))) {
+      return isServer(pid);
+    }
+    return new Command(db.call(), "/bin/sh", "-c", ". ./lib.sh && is_server_process " + pid)
+        .run()
+        .ok();
   }
 
   /** Whether one runs in the data directory with an option file that is not koi's. */
