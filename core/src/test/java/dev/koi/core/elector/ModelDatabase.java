@@ -52,6 +52,9 @@ final class ModelDatabase {
   /** A restore has replaced its data. */
   boolean restored;
 
+  /** It has the new version, which cannot replicate with the old one. */
+  boolean upgraded;
+
   /** What its script {@code prepare} answers; null if it has none. */
   PrepareAnswer prepare;
 
@@ -71,6 +74,10 @@ final class ModelDatabase {
 
   private Epoch lineage = Epoch.NONE;
   private int mark;
+
+  /** Its data is converted, and the new version has not run on it. */
+  private boolean converted;
+
   private ReplicaReport.State state = ReplicaReport.State.IDLE;
   private ReplicaReport.Applied applied;
   private ReplicaReport.FinalAnswer answer;
@@ -80,11 +87,23 @@ final class ModelDatabase {
   }
 
   Position position() {
-    return Position.of(log.size());
+    return Position.of(converted ? 0 : log.size());
+  }
+
+  void convert() {
+    upgraded = true;
+    converted = true;
+    answer = null;
+  }
+
+  void undoConversion() {
+    upgraded &= !converted;
+    converted = false;
   }
 
   void promote(ReplicaSet set) {
     promoted = set.epoch();
+    converted = false;
     mark = log.size();
     lineage = set.epoch();
     state = ReplicaReport.State.MASTER;
@@ -125,7 +144,10 @@ final class ModelDatabase {
     }
     detach();
     state = ReplicaReport.State.JOINING;
-    if (!slow && !cut && set.isOf(Objects.requireNonNullElse(master.promoted, Epoch.NONE))) {
+    if (!slow
+        && !cut
+        && upgraded == master.upgraded
+        && set.isOf(Objects.requireNonNullElse(master.promoted, Epoch.NONE))) {
       int common = 0;
       while (common < Math.min(log.size(), master.log.size())
           && log.get(common).equals(master.log.get(common))) {
@@ -180,7 +202,7 @@ final class ModelDatabase {
             state,
             lineage,
             position(),
-            log.size() < mark,
+            converted || log.size() < mark,
             applied,
             answer,
             lag,

@@ -43,6 +43,7 @@ import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.ReplicaOperations;
 import dev.koi.core.rollout.RolloutAction;
 import dev.koi.core.rollout.RolloutFailure;
+import dev.koi.core.rollout.Upgrade;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 
 /**
  * A leader, which is no data node, and the replicas of group db. A step takes 50 ms and commits
@@ -70,6 +72,8 @@ import java.util.UUID;
  *   snapshot | rollback    of etcd; after the rollback a new leader cannot rule out a restore
  *   b barred | lag N|off   b never acknowledges; replication becomes asynchronous or synchronous
  *   pitr N [b] | cancel    the data is restored to N records; the user stops that
+ *   finalize | convert | steps    raises the level to 5; upgrades to a new major version; how far that is
+ *   until STAGE            time passes until the upgrade has stored this stage
  *   b prepare ready|waiting|failed | b replays | waive | failback b    prepare has a time-out of 3 s
  *   zones ab cd [require|off]    a and b are in one zone, c and d in another; at feature level 5
  *   b zone NAME|none       its label changes
@@ -117,7 +121,7 @@ final class ReplicatedCluster {
   private Epoch taken = Epoch.NONE;
 
   private boolean lossAccepted;
-  private PlayedRestore restoring;
+  private PlayedOperation running;
 
   private long largestLimit = -1;
 
@@ -164,7 +168,11 @@ final class ReplicatedCluster {
       case "show" -> show();
       case "lag" -> limitLag(w[1]);
       case "pitr" -> beginRestore(w);
-      case "cancel" -> endRestore("cancelled");
+      case "finalize" -> commit(new Change.LevelRaised(FeatureLevel.REPLICA_UPGRADE));
+      case "convert" -> beginConversion();
+      case "until" -> awaitStage(Upgrade.Stage.valueOf(w[1].toUpperCase(Locale.ROOT)));
+      case "steps" -> running.steps().forEach(s -> said.add(s.state().word() + " " + s.action()));
+      case "cancel" -> stopOperation("cancelled");
       default -> {
         if (w[0].startsWith("+")) {
           for (long end = millis + Long.parseLong(w[0]); millis < end; ) {
@@ -244,19 +252,35 @@ final class ReplicatedCluster {
             null,
             null,
             null);
+    begin(asked, operation -> new PlayedRestore(operation, Integer.parseInt(w[1])));
+  }
+
+  private void beginConversion() {
+    Upgrade upgrade = Upgrade.asked("18", null).by(Upgrade.Way.CONVERSION);
+    begin(
+        Operation.ofUpgrade(null, null, upgrade),
+        operation -> new PlayedConversion(operation, nodes.values()));
+  }
+
+  private void awaitStage(Upgrade.Stage stage) {
+    for (long end = millis + 10_000; running.operation.upgrade().stage() != stage; step()) {
+      assertThat(millis).as("the time until %s", stage).isLessThan(end);
+    }
+  }
+
+  private void begin(Operation asked, Function<Operation, PlayedOperation> player) {
     switch (ReplicaOperations.resolve(asked, situation())) {
-      case ReplicaOperations.Accepted(Operation operation) ->
-          restoring = new PlayedRestore(operation, Integer.parseInt(w[1]));
+      case ReplicaOperations.Accepted(Operation operation) -> running = player.apply(operation);
       case ReplicaOperations.Refused(String why) -> said.add("refused: " + why);
     }
   }
 
-  private void stepRestore() {
-    for (RolloutAction action : restoring.decide(situation(), nodes.values())) {
+  private void stepOperation() {
+    for (RolloutAction action : running.decide(situation(), nodes.values())) {
       switch (action) {
         case RolloutAction.Install install -> {
           ModelDatabase node = nodes.get(Cast.letter(install.node()));
-          note(node.replica + " runs its step " + restoring.run(node));
+          note(node.replica + " runs its step " + running.run(node));
           acknowledged.removeIf(record -> node.restored && !node.log.contains(record));
         }
         case RolloutAction.Steer(Change.Steered change) -> propose(change);
@@ -264,20 +288,29 @@ final class ReplicatedCluster {
           note("the set becomes outdated");
           propose(change);
         }
-        case RolloutAction.Hold(Holds holds) -> restoring.holds = holds;
-        case RolloutAction.Advance(Operation next) -> restoring.advance(next);
-        case RolloutAction.Fail(RolloutFailure why) -> endRestore("FAILS: " + why.words());
-        case RolloutAction.Finish _ -> endRestore("the restore is done");
+        case RolloutAction.Hold(Holds holds) -> running.holds = holds;
+        case RolloutAction.Advance(Operation next) -> running.advance(next);
+        case RolloutAction.Fail(RolloutFailure why) -> stopOperation("FAILS: " + why.words());
+        case RolloutAction.Finish _ ->
+            endOperation("the " + running.operation.verb().word() + " is done");
       }
     }
   }
 
-  private void endRestore(String how) {
+  private void stopOperation(String why) {
+    if (running.stop()) {
+      endOperation(why);
+    } else {
+      note(why + "; the consent is withdrawn first");
+    }
+  }
+
+  private void endOperation(String how) {
     note(how);
-    if (!restoring.holds.isEmpty() && group().manual()) {
+    if (!running.holds.isEmpty() && group().manual()) {
       commit(new Change.Steered(DB, false, null));
     }
-    restoring = null;
+    running = null;
   }
 
   private void note(String text) {
@@ -378,8 +411,8 @@ final class ReplicatedCluster {
     term = term.decided(decision);
     decision.reasons().forEach(this::say);
     decision.changes().forEach(this::propose);
-    if (restoring != null && !pending.blocks(DB)) {
-      stepRestore();
+    if (running != null && !pending.blocks(DB)) {
+      stepOperation();
     }
   }
 
@@ -507,8 +540,8 @@ final class ReplicatedCluster {
     log.clear();
     pending = new PendingChanges();
     scheduler = new GroupScheduler();
-    if (restoring != null) {
-      restoring.changeLeader();
+    if (running != null) {
+      running.changeLeader();
     }
     term = Leadership.begin(agreed, now(), now(), now());
   }

@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.name.Tiebreak;
 import dev.koi.core.status.Assessment;
+import dev.koi.core.status.Assessment.Cause;
 import dev.koi.core.status.Groups;
 import dev.koi.core.status.Loss;
 import dev.koi.core.status.LossForecast;
@@ -16,10 +18,11 @@ import java.util.List;
 import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** {@link LossForecast} of a replicated group whose master is a. Its quorum is not in question. */
+/** What the loss of a node or a zone means for a replicated group whose master is a. */
 class ReplicatedLossTest {
 
   @ParameterizedTest
@@ -40,25 +43,8 @@ class ReplicatedLossTest {
           """)
   void theEffectAndTheWritesAtRisk(
       String nodes, String before, String lost, String effects, String writes) {
-    ReplicatedCluster cluster = new ReplicatedCluster();
-    List.of(("nodes " + nodes + ", +1300, " + before + ", +200").split(", ", -1))
-        .forEach(line -> cluster.play(line.split(" ", -1)));
-    Situation at = cluster.situation();
-    SortedSet<GroupName> groups = Groups.inUse(at.agreed(), at.heard());
-    groups.removeIf(group -> at.agreed().group(group).holder() == null);
-    Assessment.Facts facts =
-        new Assessment.Facts(
-            at.heard(),
-            at.agreed(),
-            new Assessment.Electors(5, 5, 3, false, true, true, Set.of(), Tiebreak.NONE),
-            groups,
-            groups,
-            Set.of(),
-            new TreeSet<>(),
-            List.of(),
-            at,
-            at.settings().patience(),
-            at.now());
+    Situation at = play(nodes, before);
+    Assessment.Facts facts = facts(at, 5, Set.of());
     Peer peer = requireNonNull(at.heard().peer(node(lost)));
 
     Loss loss =
@@ -68,5 +54,95 @@ class ReplicatedLossTest {
     assertThat(loss.effects().values()).hasToString(effects);
     String limited = loss.maxLags().isEmpty() ? "none" : loss.maxLags().values().toString();
     assertThat(loss.unprotected().isEmpty() ? limited : "unlimited").isEqualTo(writes);
+  }
+
+  /** SAFETY Z3. The labels are named after their nodes. */
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a b c d       | zones ab cd                       | none
+          a b c         | zones a b c                       | none
+          a b c d       | a zone ab, b zone ab              | ZonesInactive
+          a b c d       | zones ab c                        | ZoneNotSet [d]
+          a b c         | zones require                     | ZoneNotSet [a, b, c]
+          a b c         | zones off                         | none
+          a b c d       | zones ab cd off                   | WritesInOneZone ab 2
+          a b c d       | zones ab cd, c unready, d unready | NoStandbyOutside ab [c, d]
+          a b           | zones ab                          | NoStandbyOutside ab []
+          a b listed    | zones ab                          | none
+          a b c         | zones ab c, c distant             | none
+          a b c d       | zones ab cd, d unready            | MembersOutsideUnfit ab [d]
+          a b c d lag=5 | zones ab cd, d unready            | none
+          """)
+  void whatTheLossOfAZoneWouldStop(String nodes, String before, String expected) {
+    Situation at = play(nodes, before + ", +1000");
+
+    assertThat(zoneCauses(facts(at, 5, Set.of()))).isEqualTo(expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a b c d   | zones ab cd   | QuorumNeedsZone ab [a, b] of 4; QuorumNeedsZone cd [c, d] of 4
+          a b c     | zones a bc    | QuorumNeedsZone bc [b, c] of 3
+          a b c d e | zones ab cd e | none
+          """)
+  void noZoneMayHoldHalfOfTheVoters(String nodes, String before, String expected) {
+    Situation at = play(nodes, before + ", +1000");
+    Set<NodeId> voters = at.heard().peers().keySet();
+
+    assertThat(zoneCauses(facts(at, voters.size(), voters))).isEqualTo(expected);
+  }
+
+  private static String zoneCauses(Assessment.Facts facts) {
+    Assessment found = Assessment.of(facts);
+    List<String> causes =
+        Stream.concat(found.causes().stream(), found.notices().stream())
+            .flatMap(cause -> Stream.ofNullable(aboutZones(cause)))
+            .toList();
+    return causes.isEmpty() ? "none" : String.join("; ", causes);
+  }
+
+  private static String aboutZones(Cause cause) {
+    return switch (cause) {
+      case Cause.ZonesInactive _ -> "ZonesInactive";
+      case Cause.ZoneNotSet c -> "ZoneNotSet " + c.nodes();
+      case Cause.QuorumNeedsZone c ->
+          "QuorumNeedsZone %s %s of %d".formatted(c.zone(), c.voters(), c.known());
+      case Cause.NoStandbyOutside c -> "NoStandbyOutside " + c.zone() + " " + c.standbys();
+      case Cause.MembersOutsideUnfit c -> "MembersOutsideUnfit " + c.zone() + " " + c.members();
+      case Cause.WritesInOneZone c -> "WritesInOneZone " + c.zone() + " " + c.replicas();
+      default -> null;
+    };
+  }
+
+  private static Situation play(String nodes, String before) {
+    ReplicatedCluster cluster = new ReplicatedCluster();
+    List.of(("nodes " + nodes + ", +1300, " + before + ", +200").split(", ", -1))
+        .forEach(line -> cluster.play(line.split(" ", -1)));
+    return cluster.situation();
+  }
+
+  /** All electors are heard. Those that are not among the {@code voters} are never lost. */
+  private static Assessment.Facts facts(Situation at, int electors, Set<NodeId> voters) {
+    SortedSet<GroupName> groups = Groups.inUse(at.agreed(), at.heard());
+    groups.removeIf(group -> at.agreed().group(group).holder() == null);
+    return new Assessment.Facts(
+        at.heard(),
+        at.agreed(),
+        new Assessment.Electors(
+            electors, electors, electors / 2 + 1, false, true, true, voters, Tiebreak.NONE),
+        groups,
+        groups,
+        Set.of(),
+        new TreeSet<>(),
+        List.of(),
+        at,
+        at.settings().patience(),
+        at.now());
   }
 }

@@ -95,25 +95,28 @@ final class ObservedCluster {
   }
 
   Assessment assess() {
+    return Assessment.of(facts());
+  }
+
+  Assessment.Facts facts() {
     Heard heard = NodeBuilder.heard(nodes.toArray(NodeBuilder[]::new));
     Set<NodeId> voting = heard.electors().stream().map(Peer::id).collect(Collectors.toSet());
     int majority = tiebreak.usesStore() ? 1 : voting.size() / 2 + 1;
     int needed = needsAllElectors ? voting.size() : majority;
     int fresh = heard.freshElectors(NOW, PATIENCE).size();
-    return Assessment.of(
-        new Assessment.Facts(
-            heard,
-            agreed,
-            new Assessment.Electors(
-                voting.size(), fresh, needed, founding, hasLeader, leads, voting, tiebreak),
-            Groups.inUse(agreed, heard),
-            promoted,
-            replaced,
-            faulty,
-            List.of(),
-            leads ? situation(heard) : null,
-            PATIENCE,
-            NOW));
+    return new Assessment.Facts(
+        heard,
+        agreed,
+        new Assessment.Electors(
+            voting.size(), fresh, needed, founding, hasLeader, leads, voting, tiebreak),
+        Groups.inUse(agreed, heard),
+        promoted,
+        replaced,
+        faulty,
+        List.of(),
+        leads ? situation(heard) : null,
+        PATIENCE,
+        NOW);
   }
 
   private Situation situation(Heard heard) {
