@@ -271,6 +271,14 @@ class Armed(GuardCase):
         super().setUp()
         self.begin()
 
+    def tolerate_late_guards(self):
+        """One that is late by half of K loses its work to the other, which runs the scripts again."""
+        self.board.set("k", 6000 * MILLI)
+
+    def confirmed(self):
+        self.tolerate_late_guards()
+        super().confirmed()
+
 
 def uptime(nanos):
     return nanos / 1e9

@@ -74,8 +74,7 @@ class RenewalTest(Armed):
 class DaemonGoneTest(Armed):
     def setUp(self):
         super().setUp()
-        # A guard that is late by half of K loses its work to the other, which runs the scripts again.
-        self.board.set("k", 8000 * MILLI)
+        self.tolerate_late_guards()
 
     def test_killed_it_is_demoted_in_order_and_its_base_lives(self):
         records = self.tickets(b"released")
