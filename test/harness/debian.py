@@ -15,7 +15,8 @@ ROOT = Path(__file__).resolve().parents[2]
 CACHE = ROOT / "build/debian"
 SUITES = {12: "bookworm", 13: "trixie"}
 SUITE = SUITES[12]
-LEVEL_2_RELEASE, LEVEL_3_RELEASE, LAST_RELEASE = "2a4f82ef", "f92a7942", "205b6ccf"
+LEVEL_2_RELEASE, LEVEL_3_RELEASE, LEVEL_4_RELEASE = "2a4f82ef", "f92a7942", "205b6ccf"
+LAST_RELEASE = "e4f6c803"
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "DEBIAN_FRONTEND": "noninteractive"}
 
 

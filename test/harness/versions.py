@@ -7,7 +7,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from harness.debian import CACHE, LAST_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE
+from harness.debian import CACHE, LAST_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE, LEVEL_4_RELEASE
 from harness.machines import ROOT, Machine
 
 # By feature level: the commit, and the variable that may name a built checkout of it.
@@ -15,7 +15,8 @@ RELEASES = {
     1: ("54327c5", "KOI_RELEASE"),
     2: (LEVEL_2_RELEASE, "KOI_RELEASE_2"),
     3: (LEVEL_3_RELEASE, "KOI_RELEASE_3"),
-    4: (LAST_RELEASE, "KOI_RELEASE_4"),
+    4: (LEVEL_4_RELEASE, "KOI_RELEASE_4"),
+    5: (LAST_RELEASE, "KOI_RELEASE_5"),
 }
 
 # A handover starts a JVM within the lease, and these tests assert that nothing moves.

@@ -256,7 +256,7 @@ systemctl daemon-reload && systemctl start koinode""")
         a.run("rm -r /opt/koi-2 && systemctl start worker && systemctl is-active worker")
 
     def test_an_upgrade_from_the_last_release_and_the_way_back(self) -> None:
-        a = self.add_worker(debian.released_deb())
+        a = self.add_worker(debian.released_deb(debian.LEVEL_4_RELEASE))  # the last without blocks
         a.run("echo 'status_interval 1s' >>$(echo /etc/koi/services/*-systemd)/service.conf")
         a.run("systemctl enable --now koinode")
         eventually(lambda: succeeds(a, "systemctl is-active worker && koi kv set up yes"), "it runs")

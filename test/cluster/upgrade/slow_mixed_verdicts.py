@@ -34,12 +34,13 @@ class MixedVerdictsTest(DefinitionCase):
     """Node a runs the release, and the others this checkout. Each fault strikes a standby of each version."""
 
     rest = HANDOVER_LEASE
+    level = max(RELEASES)
 
     @classmethod
     def build(cls):
         shutil.rmtree(cls.site[OLD].folder)
         old = cls.site.machines[OLD] = VersionedMachine(cls.site, OLD)
-        old.daemon_root = old.cli_root = release(max(RELEASES))
+        old.daemon_root = old.cli_root = release(cls.level)
         super().build()
 
     def setUp(self):
@@ -161,5 +162,11 @@ class MixedVerdictsTest(DefinitionCase):
                 self.assertEqual(target, self.settle())
             self.apply(witness(f"environment {{ LEADER {leader} }}") + DEFINITION, on=self.site[NEW])
             self.assert_everywhere("services/01-witness/service.conf", f"LEADER {leader}")
+
+
+class Level4VerdictsTest(MixedVerdictsTest):
+    level = 4
+
+    def test_a_key_of_a_later_level_is_refused(self):
         refusal = self.apply(witness("prepare_timeout 1m") + DEFINITION, code=1, on=self.site[NEW])
         self.assertIn("prepare_timeout needs feature level 5", json.dumps(refusal))

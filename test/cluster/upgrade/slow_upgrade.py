@@ -395,6 +395,10 @@ class Level4Upgrade(Level2Upgrade):
     level = 4
 
 
+class Level5Upgrade(Level2Upgrade):
+    level = 5
+
+
 class Level4Restarts(StoreUpgrade):
     level = 4
 

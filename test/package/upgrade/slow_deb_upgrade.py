@@ -302,6 +302,10 @@ class GoBackTest(PostgresqlCase):
         self.passed = True
 
 
+class GoBackToLevel4Test(GoBackTest):
+    release = debian.LEVEL_4_RELEASE
+
+
 class GoBackToLevel3Test(GoBackTest):
     release = debian.LEVEL_3_RELEASE
 
@@ -354,6 +358,7 @@ def mariadb(node, statement):
 
 
 class MariadbUpgradeTest(DatabaseCase):
+    release = debian.LEVEL_4_RELEASE
     service = "mariadb"
     # overlayfs cannot rename a folder of the shared root.
     create = "cd /var/lib && cp -a mysql own && rm -r mysql && mv own mysql"
