@@ -34,8 +34,10 @@ jobs:
       - run: .ci/run --part "$PART"
         env:
           PART: ${{ matrix.part }}
-      - if: failure()
+      - if: always()
         uses: actions/upload-artifact@v4
         with:
           name: logs-${{ matrix.part }}
-          path: build/test
+          path: |
+            build/test
+            build/results

@@ -1,7 +1,7 @@
 """Which tests belong to the quick tier (bin/test) and which to the slow one (bin/test --all).
 
-A module is slow if it is named slow_*.py, or has the line `SLOW = True` or `ALONE = True`. All others are
-quick. Two decorators, for a class or a single test, make exceptions.
+A module is slow if it is named slow_*.py or vm_*.py, or has the line `SLOW = True` or `ALONE = True`. All
+others are quick. Two decorators, for a class or a single test, make exceptions.
 
 `pytest FILE` runs all tests of a module with the quick tier's leases and patience.
 For the short leases and the assertions on latency, run `test/run --slow FILE`.
@@ -27,8 +27,8 @@ def also_quick(test):
 
 
 def runs_alone(file: Path) -> bool:
-    """Whether the module measures time, so that in the slow tier no other may run beside it."""
-    return "\nALONE = True\n" in file.read_text(encoding="utf-8")
+    """Whether the module measures time or boots guests, so that no other may run beside it."""
+    return file.name.startswith("vm_") or "\nALONE = True\n" in file.read_text(encoding="utf-8")
 
 
 def is_slow_module(file: Path) -> bool:

@@ -10,7 +10,9 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
+from harness import tiers
 from harness.programs import finish
+from runner import plan
 
 RUNNER = Path(__file__).resolve().parents[1] / "run"
 IMPORTS = "import os, signal, unittest\nfrom harness.tiers import also_quick, slow\n"
@@ -86,10 +88,14 @@ class RunnerTest(unittest.TestCase):
             self.assertEqual((0, [f"SKIPPED: f/test_{name}: ran" for name in names]), (code, lines[:-1]))
 
     def test_each_module_is_in_a_folder_that_a_part_of_bin_test_runs(self):
-        parts = subprocess.check_output([RUNNER.parents[1] / "bin/test", "--parts"], text=True).split()
-        folders = [*parts[: parts.index("admin") + 1], "guard", "terminal"]
-        modules = [*RUNNER.parent.rglob("test_*.py"), *RUNNER.parent.rglob("slow_*.py")]
-        self.assertEqual([], [module for module in modules if module.parent.name not in folders])
+        steps = [step for part in plan.load().values() for step in part.steps]
+        quick = plan.modules([pattern for step in steps for pattern in step.quick])
+        slow = plan.modules([pattern for step in steps for pattern in step.slow])
+        every = plan.modules([f"{folder}/**/*" for folder in ("test", "bench", "clients", "tools")])
+        self.assertGreater(len(every), 200)
+        self.assertEqual(every, slow)
+        with_quick_tests = [name for name in every if tiers.may_have_tests(plan.ROOT / name, slow_tier=False)]
+        self.assertEqual([], [name for name in with_quick_tests if name not in quick])
 
     def test_a_module_that_hangs_is_ended_and_fails(self):
         self.module("test_a", "class T(unittest.TestCase):\n  def test_hangs(self): signal.pause()")

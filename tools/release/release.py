@@ -5,6 +5,7 @@ import hashlib
 import os
 import re
 import shutil
+import subprocess
 import sys
 import tempfile
 from pathlib import Path
@@ -155,10 +156,12 @@ def parse(arguments: list[str]) -> argparse.Namespace:
 
 def main(arguments: list[str]) -> None:
     os.umask(0o022)
-    if arguments == ["--packages"]:
+    options = None if arguments == ["--packages"] else parse(arguments)
+    if subprocess.run([ROOT / "bin/test", "--missing"], stdout=sys.stderr, check=False).returncode != 0:
+        raise ReleaseError("cannot list the parts of the tests that have no result")
+    if options is None:
         print(f"The packages are in {packages.build(ROOT)}.")
         return
-    options = parse(arguments)
     require(PROGRAMS)
     with open_key(options.key) as key:
         release(options, key)

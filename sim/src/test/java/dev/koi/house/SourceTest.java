@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -35,10 +34,6 @@ class SourceTest {
   void everyJavaSourceKeepsTheRules() throws IOException {
     List<Path> files = new ArrayList<>(house.javaSources());
     files.removeIf(file -> file.endsWith("package-info.java")); // a package may have one for tests too
-    // The quick tier names the files that are unchanged since they passed. This one always counts.
-    String list = System.getProperty("koi.passed");
-    Set<String> passed = list == null ? Set.of() : Set.copyOf(Files.readAllLines(Path.of(list)));
-    files.removeIf(file -> passed.contains(house.name(file)) && !file.endsWith("SourceTest.java"));
     Sources sources = Sources.ofFiles(files);
     List<Finding> findings = new ArrayList<>();
     for (CompilationUnitTree unit : sources.units()) {
