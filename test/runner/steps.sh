@@ -97,6 +97,7 @@ demo() {
   echo "$output"
   left=$(find "$folder" -mindepth 1 | head -5)
   # The pattern through a pipe: as an argument, grep would find itself.
+  # shellcheck disable=SC2062 # these are files
   left+=$(echo "$folder" | grep -lsF -f - /proc/[0-9]*/cmdline /proc/[0-9]*/environ)
   rm -rf "$folder"
   [ -z "$left" ] || { echo "bin/demo left behind: $left"; return 1; }
