@@ -16,7 +16,7 @@
 /* Marks a virtual IP: "koi" in ASCII. Unlike a label it works for IPv6, and unlike IFA_PROTO before Linux
    5.18. The mark lives and dies with the address, so no file can be out of step with it. */
 enum { VIP_METRIC = 0x6b6f69 };
-enum { DUMP_TRIES = 100, ROUTE_WAIT_MS = 200, MAX_SWITCHED_LINKS = 128 };
+enum { DUMP_TRIES = 100, ROUTE_WAIT_MS = 200 };
 /* How long to wait for the lock. A removal must be done within K, which is 60 ms with profile instant. */
 enum { ADD_WAIT_MS = 100, REMOVE_WAIT_MS = 10 };
 
@@ -71,7 +71,7 @@ const struct address *find_address(const struct addresses *list, const struct ip
 }
 
 /* Orders koi's changes of addresses in this network namespace: one of them can make another address primary,
-   or reset promote_secondaries. Returns -1 if the lock is not free within that time. */
+   and a guard of 0.4.0 resets promote_secondaries. Returns -1 if the lock is not free within that time. */
 static int lock_addresses(uint64_t millis) {
   int file = open("/proc/self/ns/net", O_RDONLY | O_CLOEXEC);
   if (file < 0) return -1;
@@ -155,37 +155,23 @@ struct removal {
   size_t failed; /* the index of an address that could not be deleted, and why */
   int error;
   int misses; /* how often an address or its interface went between list and deletion */
-  int switched[MAX_SWITCHED_LINKS]; /* where it has turned promote_secondaries on */
-  size_t switched_count;
 };
 
-static bool keep_secondaries(int index, struct removal *removal) {
+/* The setting stays on: no process can know that no other removal relies on it, since any may be stalled. */
+static bool keep_secondaries(int index) {
   struct link link;
-  if (!read_link(index, &link)) return false;
-  if (link.promotes_secondaries) return true;
-  if (!set_promote_secondaries(index, true)) return false;
-  if (removal->switched_count < MAX_SWITCHED_LINKS) removal->switched[removal->switched_count++] = index;
-  return true;
+  return read_link(index, &link) && (link.promotes_secondaries || set_promote_secondaries(index, true));
 }
 
-/* Each primary address needs promote_secondaries, because it may have got a secondary one since the list. */
-static bool delete_alone(const struct addresses *list, const struct address *address,
-    struct removal *removal) {
-  bool primary = address->ip.family == AF_INET && !address->secondary;
-  if (primary && !keep_secondaries(address->link, removal) && has_secondaries(list, address)) return false;
+/* A primary address may have got a secondary one since the list. A secondary one becomes primary only
+   where the setting is on already. */
+static bool delete_alone(const struct addresses *list, const struct address *address) {
+  bool needed = has_secondaries(list, address);
+  bool possible = address->ip.family == AF_INET && !address->secondary && address->prefix < 32;
+  if ((needed || possible) && !keep_secondaries(address->link) && needed) return false;
   struct request request;
   start_change(&request, RTM_DELADDR, 0, address);
   return send_request(&request, NULL, NULL);
-}
-
-/* A removal that has given up waiting for the lock relies on promote_secondaries too. So the setting stays on
-   while the link has an address that such a removal could delete with another, or one of koi's. */
-static void restore_setting(const struct addresses *list, int link) {
-  for (size_t i = 0; i < list->count; i++) {
-    const struct address *other = &list->items[i];
-    if (other->link == link && other->ip.family == AF_INET && (other->secondary || other->is_vip)) return;
-  }
-  set_promote_secondaries(link, false); /* if it stays on, nothing is lost */
 }
 
 /*
@@ -199,7 +185,7 @@ static bool delete_listed(const struct addresses *list, struct removal *removal,
     const struct address *address = find_address(list, &removal->ips[i], true);
     if (address == NULL && !removal->only_vip) address = find_address(list, &removal->ips[i], false);
     if (address == NULL || has_secondaries(list, address) != with_secondaries) continue;
-    if (!delete_alone(list, address, removal)) {
+    if (!delete_alone(list, address)) {
       bool missed = errno == EADDRNOTAVAIL || errno == ENODEV || errno == ENXIO;
       if (!missed || ++removal->misses > DUMP_TRIES + (int) removal->count) {
         removal->failed = i;
@@ -232,9 +218,6 @@ bool remove_addresses(const struct ip *ips, size_t count, bool only_vip, size_t 
   struct removal removal = {.ips = ips, .count = count, .only_vip = only_vip, .locked = lock >= 0};
   bool gone = delete_all(&list, family, &removal);
   int error = errno;
-  for (size_t i = 0; gone && removal.locked && i < removal.switched_count; i++) {
-    restore_setting(&list, removal.switched[i]);
-  }
   free(list.items);
   unlock_addresses(lock);
   *failed = removal.failed;

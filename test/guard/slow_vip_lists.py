@@ -159,7 +159,7 @@ class AddressesAndRoutesTest(TwoLinksCase):
         self.ip("a", "address add 10.7.0.200/24 dev back")
         self.succeed("a", "demote", *many)
         self.assertEqual(["10.7.0.200/24"], self.held())
-        self.assertEqual((0, "0"), self.on("a", "cat", setting))
+        self.assertEqual((0, "1"), self.on("a", "cat", setting))
 
     def test_a_failure_half_way_leaves_nothing(self):
         self.ip("a", "route add unreachable fd00::77")

@@ -75,3 +75,16 @@ class RemovalOrderTest(test_vip.VipCase):
             if not stopped:
                 break
         self.assertGreater(stop, 2)
+
+    def test_a_removal_that_ends_late_does_not_endanger_addresses_that_were_added_meanwhile(self):
+        for stop in itertools.count(1):
+            self.begin_with(FIRST)
+            late, stopped = self.remove_until(stop, FIRST)
+            for address in (SECOND, FOREIGN):
+                self.ip("a", f"address add {address} dev lan")
+            second, _ = self.remove_until(3, SECOND)  # it has listed the addresses and read the setting
+            self.finish(late)
+            self.finish(second)
+            self.assertEqual([FOREIGN], self.addresses("a"), f"stop at {stop}")
+            if not stopped:
+                break

@@ -170,13 +170,13 @@ class OneNodeTest(VipCase):
 
     def test_removal_leaves_the_other_addresses_of_the_subnet(self):
         setting = "/proc/sys/net/ipv4/conf/{}/promote_secondaries"
-        self.on("a", "sh", "-c", f"echo 0 | tee {setting.format('all')} {setting.format('lan')}")
         for removal in (["vip", "demote", "10.8.0.5"], ["remove", "10.8.0.5"], ["remove", "vip:10.8.0.5/24"]):
+            self.on("a", "sh", "-c", f"echo 0 | tee {setting.format('all')} {setting.format('lan')}")
             self.succeed("a", "promote", "10.8.0.5/24", "lan")
             self.ip("a", "address add 10.8.0.6/24 dev lan")
             self.assertEqual((0, ""), self.on("a", self.binary, *removal))
             self.assertEqual(["10.8.0.6/24"], self.addresses("a"))
-            self.assertEqual((0, "0"), self.on("a", "cat", setting.format("lan")))
+            self.assertEqual((0, "1"), self.on("a", "cat", setting.format("lan")))
             self.ip("a", "address del 10.8.0.6/24 dev lan")
 
     def test_removals_at_the_same_time_leave_them_too(self):
