@@ -1,6 +1,7 @@
 """The parts that have passed, in build/results/COMMIT/PART.json."""
 
 import json
+import os
 import shutil
 import subprocess
 from pathlib import Path
@@ -9,6 +10,8 @@ from runner.outcome import Outcome
 from runner.plan import ROOT, Part
 
 FOLDER = ROOT / "build/results"
+# With one of these variables a run tests other programs, or fewer tests, than the plan says.
+OVERRIDES = ("KOI_DIST", "KOI_TEST_MARIADB", "KOI_TEST_TEMPLATE", "MAVEN_ARGS", "PYTEST_ADDOPTS")
 
 
 def git(*words: str) -> str | None:
@@ -31,6 +34,8 @@ def record(part: Part, commit: str | None, outcome: Outcome, seed: int, seconds:
     """`commit` is that at the start of the run. Returns a sentence for the user."""
     if commit is None or commit != clean_commit():
         return "no result is recorded, because the files are not those of one commit"
+    if overrides := [name for name in OVERRIDES if os.environ.get(name)]:
+        return f"no result is recorded, because {overrides[0]} is set"
     file = file_of(commit, part.name)
     if outcome.failed:
         file.unlink(missing_ok=True)

@@ -8,8 +8,9 @@ import subprocess
 import tempfile
 import unittest
 from pathlib import Path
+from unittest import mock
 
-from runner import plan
+from runner import plan, results
 from runner.plan import ROOT
 
 
@@ -54,6 +55,7 @@ class PartTest(unittest.TestCase):
         self.program("build", "true")
         self.program("apt-get", "exit 100")
         self.git("init")
+        self.enterContext(mock.patch.dict(os.environ, dict.fromkeys(results.OVERRIDES, "")))
 
     def program(self, name, text):
         (self.root / "bin" / name).write_text(f"#!/bin/sh\n{text}\n")
@@ -119,6 +121,8 @@ class PartTest(unittest.TestCase):
         (self.root / "new").touch()
         self.assertIn("not those of one commit", self.said(0))
         (self.root / "new").unlink()
+        with mock.patch.dict(os.environ, KOI_DIST="other"):
+            self.assertIn("because KOI_DIST is set", self.said(0))
         self.said(0)
         self.assertIn("Every part", self.said(0, "--missing"))
         (self.root / "build/broken").touch()

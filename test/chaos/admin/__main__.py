@@ -61,7 +61,7 @@ PARTICULAR = {
 
 
 def actions_of(database: str, busy: bool) -> dict[str, Action]:
-    """The last release cannot run pgBackRest or MariaDB, so those runs have no upgrade."""
+    """The runs with pgBackRest or MariaDB begin with this checkout, so they have no upgrade."""
     when_busy = mariadb_actions.BUSY if database == "mariadb" else busy_actions.ACTIONS
     chosen = busy_actions.COMMON + when_busy if busy else COMMON + PARTICULAR[database]
     actions = {action.name: action for action in chosen}

@@ -358,7 +358,6 @@ def mariadb(node, statement):
 
 
 class MariadbUpgradeTest(DatabaseCase):
-    release = debian.LEVEL_4_RELEASE
     service = "mariadb"
     # overlayfs cannot rename a folder of the shared root.
     create = "cd /var/lib && cp -a mysql own && rm -r mysql && mv own mysql"
@@ -387,7 +386,8 @@ class MariadbUpgradeTest(DatabaseCase):
             self.upgrade(node, nodes)
             self.assertEqual((before, "current"), (self.master(node), self.scripts(node)))
             writer.await_more()
-        self.assertIn("level 5", first.run("koi upgrade finalize"))
+        first.run("koi upgrade finalize")
+        self.assertEqual(5, json.loads(first.run("koi upgrade status -o json"))["level"])
         first.run("koi status --wait 5m")
         self.assertEqual([], writer.errors)
         self.assertEqual(drills, self.drills(first))

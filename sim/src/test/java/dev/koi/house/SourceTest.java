@@ -31,6 +31,7 @@ class SourceTest {
   }
 
   @Test
+  @Tag("lint") // it compiles all sources again, so it runs with the other linters
   void everyJavaSourceKeepsTheRules() throws IOException {
     List<Path> files = new ArrayList<>(house.javaSources());
     files.removeIf(file -> file.endsWith("package-info.java")); // a package may have one for tests too
