@@ -51,7 +51,7 @@ def run_part(part: Part, seed: int, in_ci: bool) -> Outcome:
     running, done, outcomes = [build], {"packages"}, []
     try:
         missing = packages.install(part.packages, logs / "packages.log")
-        while running:
+        while running and not (missing and in_ci):
             time.sleep(0.1)
             for run in [run for run in running if run.process.poll() is not None]:
                 running.remove(run)

@@ -31,7 +31,9 @@ def install(packages: list[str], log: Path) -> list[str]:
     script = 'apt-get update -q; apt-get install -qy --no-install-recommends -o DPkg::Lock::Timeout=300 "$@"'
     with log.open("w") as output:
         command = ["env", "DEBIAN_FRONTEND=noninteractive", "sh", "-c", script, "sh", *wanted]
-        subprocess.run(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output, check=False)
+        # Leaving this block waits for it, also after a signal: an interrupted dpkg would need a repair.
+        with subprocess.Popen(command, stdin=subprocess.DEVNULL, stdout=output, stderr=output) as apt:
+            apt.wait()
     left = missing(wanted)
     if left:
         print(log.read_text(errors="replace"))

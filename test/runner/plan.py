@@ -2,7 +2,7 @@
 
 import shlex
 import tomllib
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, fields
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -61,6 +61,16 @@ class Part:
     minutes: float | None = None
 
 
+def check_keys(table: dict[str, object], kind: type[Step] | type[Part]) -> None:
+    """A text in place of a list would count as one pattern for each character, and `*` allows every skip."""
+    types = {key.name: key.type for key in fields(kind) if key.name != "name"}
+    for key, value in table.items():
+        if key not in types:
+            raise ValueError(f"unknown key {key}; expected one of {', '.join(types)}")
+        if types[key] == list[str] and not isinstance(value, list):
+            raise ValueError(f"{key} must be a list in brackets")
+
+
 def expand(names: list[str], sets: dict[str, list[str]]) -> list[str]:
     lists = [expand(sets[name[1:]], sets) if name.startswith("@") else [name] for name in names]
     return sorted({name for each in lists for name in each})
@@ -72,6 +82,9 @@ def load() -> dict[str, Part]:
         tables = tomllib.loads((ROOT / "test/plan.toml").read_text(encoding="utf-8"))
         sets = tables.pop("sets", {})
         for name, table in tables.items():
+            check_keys(table, Part)
+            for keys in table["steps"].values():
+                check_keys(keys, Step)
             steps = [Step(step, **keys) for step, keys in table.pop("steps").items()]
             parts[name] = Part(name, packages=expand(table.pop("packages"), sets), steps=steps, **table)
     except (KeyError, TypeError, ValueError) as error:

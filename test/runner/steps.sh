@@ -89,17 +89,17 @@ pit() {
 
 # The demo as a test: it reaches its end without a problem, and leaves neither a file nor a process.
 demo() {
-  local folder output left status
+  local output left status
   folder=$(mktemp -d "${TMPDIR:-/tmp}/koi-test-XXXXXX")
+  trap 'rm -rf "$folder"' EXIT
   chmod 755 "$folder" # PostgreSQL's scripts run as its user
-  output=$(TMPDIR=$folder KOI_PRIORITY=normal timeout 300 bin/demo "$@" 2>&1)
+  output=$(TMPDIR=$folder KOI_PRIORITY=normal timeout --foreground 300 bin/demo "$@" 2>&1)
   status=$?
   echo "$output"
   left=$(find "$folder" -mindepth 1 | head -5)
   # The pattern through a pipe: as an argument, grep would find itself.
   # shellcheck disable=SC2062 # these are files
   left+=$(echo "$folder" | grep -lsF -f - /proc/[0-9]*/cmdline /proc/[0-9]*/environ)
-  rm -rf "$folder"
   [ -z "$left" ] || { echo "bin/demo left behind: $left"; return 1; }
   ! grep -qxE 'PROBLEMS|NOTICES' <<<"$output" || { echo "bin/demo showed problems"; return 1; }
   return $status

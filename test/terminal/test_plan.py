@@ -149,3 +149,5 @@ class PartTest(unittest.TestCase):
     def test_a_mistake_in_the_plan_is_named(self):
         self.commit("slow = ['test/absent/*']")
         self.assertIn("test/plan.toml: part quick: step s0: no module matches test/absent/*", self.said(1))
+        self.commit("run = 'true', skips = '*: no zsh'")
+        self.assertIn("part quick: skips must be a list", self.said(1))
