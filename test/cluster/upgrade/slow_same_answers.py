@@ -162,6 +162,10 @@ class Cluster(DefinitionCase):
             self.eventually(lambda g=group: self.site["a"].koi("move", g, "a").returncode == 0, "a is master")
         self.power_off("c")
         self.eventually(lambda: self.site["a"].status()["verdict"] == "DEGRADED", "c is missed")
+        self.eventually(
+            lambda: '"severity"' in self.site["a"].koi("events", "-o", "json").stdout, "its event"
+        )
+        yield from self.run_all("one lost", "events")
         yield from self.run_all("one lost", ONE_LOST)
         self.power_off("b")
         self.eventually(lambda: self.site["a"].status()["verdict"] == "NO QUORUM", "b is missed")
@@ -190,6 +194,8 @@ class SameAnswersTest(unittest.TestCase):
             print(command, code, len(found))
             if code != new_code:
                 differences.append(f"{command}: exit code {code} is now {new_code}")
+            if command == "healthy: events":  # Only a busy machine has had a problem by then.
+                found -= {".code str", ".severity str"}
             if missing := {field for field in found - new_found if not field.endswith(WHILE_RUNNING)}:
                 differences.append(f"{command}: lacks {sorted(missing)}")
         self.assertEqual("", "\n".join(differences))
