@@ -1,0 +1,119 @@
+/* A suspended master (S1 to S5): one holder with its daemon, two guards and their children, and a leader.
+ * lease.pml checks the electors, so one leader stands for them. Any step may wait as long as it likes. */
+#define LSOFT 1
+#define LEND 2
+#define CAP (LEND + 1)
+
+mtype = { RUNNING, SUSPENDING, SUSPENDED, RESUMING };
+mtype state = RUNNING;
+bit ending; bit killed; bit frozen; bit address = 1;
+bit promoting;  /* a promote in the epoch's tree has passed its check */
+bit decided;    /* the daemon has seen a live lease, and is about to set RESUMING */
+bit was_suspended;
+
+byte age; byte silence; bit granted;
+byte nonce; byte nonce_age;  /* 1: RENEW is in flight, 2: so is LEASE */
+
+/* How far each guard and then its child is. `current`: the state has not changed since the guard read it. */
+#define IDLE 0
+#define READ 1
+#define FORKED 2
+#define JOINED 3
+#define CHECKED 4
+#define WRITTEN 5
+#define DONE 6
+byte at[2]; bit current[2]; bit thaws[2];
+
+inline enter(next) { state = next; current[0] = 0; current[1] = 0 }
+inline finish(a) { at[a] = IDLE; current[a] = 0; thaws[a] = 0 }
+inline kill_child(b) { if :: at[b] >= JOINED -> finish(b) :: else fi }
+
+#ifdef MUT_THAW_AFTER_THE_NEXT_GRANT
+#define S4 true
+#else
+#define S4 (age <= LSOFT)
+#endif
+#define MAY_ACT(g) (current[g] && !ending && (!thaws[g] || S4))
+
+#if defined(MUT_LATE_THAW)
+#define S2_EMPTIES(g) thaws[g]
+#elif defined(MUT_LATE_FREEZE)
+#define S2_EMPTIES(g) !thaws[g]
+#else
+#define S2_EMPTIES(g) true
+#endif
+
+proctype Guard(byte g) {
+  do
+  :: d_step { !ending && age > LSOFT && (state == RUNNING || state == RESUMING) -> enter(SUSPENDING) }
+  :: d_step { at[g] == IDLE && (state == SUSPENDING || state == RESUMING) ->
+      at[g] = READ; current[g] = 1; thaws[g] = (state == RESUMING) }
+#ifdef MUT_CHECK_BEFORE_JOINING
+  :: d_step { at[g] == READ && MAY_ACT(g) -> kill_child(1 - g); at[g] = FORKED }
+  :: d_step { at[g] == FORKED -> at[g] = CHECKED }
+#else
+  :: d_step { at[g] == READ -> if :: S2_EMPTIES(g) -> kill_child(1 - g) :: else fi; at[g] = FORKED }
+  :: d_step { at[g] == FORKED -> at[g] = JOINED }
+  :: d_step { at[g] == JOINED && MAY_ACT(g) -> at[g] = CHECKED }
+#endif
+  :: d_step { at[g] == CHECKED && thaws[g] -> frozen = 0; at[g] = DONE }
+  :: d_step { at[g] == CHECKED && !thaws[g] -> address = 0; at[g] = WRITTEN }
+  /* S3: the freeze takes effect later, and the addresses are then removed again. */
+  :: d_step { at[g] == WRITTEN -> frozen = 1;
+#ifndef MUT_ONE_REMOVAL
+      address = 0;
+#endif
+      at[g] = DONE }
+  :: d_step { at[g] == DONE && current[g] ->
+      if :: thaws[g] -> enter(RUNNING) :: else -> enter(SUSPENDED); was_suspended = 1 fi; finish(g) }
+  :: d_step { at[g] != IDLE -> finish(g) }  /* the guard or its child is killed */
+  /* S3, S5: a cut, for any reason. */
+  :: d_step { !ending -> ending = 1;
+#ifdef MUT_THAW_BEFORE_THE_KILL
+      frozen = 0
+#endif
+    }
+  :: d_step { ending && !killed -> kill_child(0); kill_child(1); killed = 1; address = 0 }
+  od
+}
+
+proctype Daemon() {
+  do
+  :: d_step { nonce = 1; nonce_age = 0 }
+  :: d_step { nonce == 2 -> age = (nonce_age < age -> nonce_age : age); nonce = 0; nonce_age = 0 }
+  :: d_step { age <= LSOFT -> decided = 1 }
+  :: d_step { decided && (state == SUSPENDING || state == SUSPENDED) -> decided = 0; enter(RESUMING) }
+  :: d_step { state == RUNNING && age <= LSOFT && !ending -> promoting = 1 }
+  :: d_step { promoting && !frozen && !killed -> promoting = 0; address = 1 }
+  od
+}
+
+proctype Leader() {
+  do
+  :: d_step { nonce == 1 && !granted -> nonce = 2; silence = 0 }
+  :: d_step { silence > LEND -> granted = 1 }
+  od
+}
+
+#define OLDER(x) x = (x < CAP -> x + 1 : CAP)
+/* S3: by Lend the suspension is confirmed or the cut is done, or time does not pass. */
+proctype Clock() {
+  do
+  :: d_step { age < LEND || state == SUSPENDED || killed ->
+      OLDER(age); OLDER(silence); if :: nonce -> OLDER(nonce_age) :: else fi }
+  od
+}
+
+#define RUNS (address || (!frozen && !killed))
+proctype Invariant() {
+  assert(!(granted && RUNS));
+  assert(!(state == RUNNING && frozen && !ending));
+#ifdef REACH_RESUMED
+  assert(!(was_suspended && state == RUNNING && address))
+#endif
+#ifdef REACH_REPLACED
+  assert(!(granted && !killed))
+#endif
+}
+
+init { atomic { run Guard(0); run Guard(1); run Daemon(); run Leader(); run Clock(); run Invariant() } }
