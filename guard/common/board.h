@@ -12,10 +12,11 @@ enum { CELLS = 256 };
 /* Sequentially consistent: who joins a tree and reads, or who latches and kills, sees the other. */
 typedef _Atomic uint64_t word;
 enum phase { IDLE, ARMED, ORDERLY, CUTTING, CONFIRMED, UNCONFIRMED };
-enum tree { BASE, PROMOTED, EMERGENCY, ALL /* but EMERGENCY */, NO_TREE };
+enum tree { BASE, PROMOTED, EMERGENCY, SHARED, ALL /* but EMERGENCY */, NO_TREE, FREEZER };
 struct cell {
   word epoch, t0_boot, t0_raw, soft, hard, cut, w, class, retry, latch, phase, owner, armed[2], left[2];
-  char group[128];
+  char group[120];
+  word suspension;
 };
 struct board {
   char magic[8];

@@ -13,6 +13,8 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "suspension_word.h"
+
 enum { PF_EXITING = 4 }; /* of the flags in /proc/PID/stat */
 
 struct folder proc;
@@ -74,6 +76,7 @@ void kill_through(int handle) {
 
 const char *tree_name(const struct seat *s) {
   static char name[24];
+  if (s->tree == SHARED || s->tree == FREEZER) return s->tree == SHARED ? "shared" : "freezer";
   if (s->tree != PROMOTED) return s->tree == BASE ? "base" : "emergency";
   snprintf(name, sizeof name, "e%llu", (unsigned long long) s->n);
   return name;
@@ -197,6 +200,18 @@ static void kill_headless(const struct cell *c, const char *tree) {
   }
 }
 
+/* With the cgroups that a service has made inside it. */
+static bool remove_cgroup(int parent, const char *name) {
+  if (unlinkat(parent, name, AT_REMOVEDIR) == 0 || errno == ENOENT) return true;
+  struct folder f = {.file = openat(parent, name, O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+  if (f.file < 0) return false;
+  for (const char *inner; (inner = next_entry(&f)) != NULL;) {
+    if (strcmp(inner, ".") != 0 && strcmp(inner, "..") != 0) remove_cgroup(f.file, inner);
+  }
+  close(f.file);
+  return unlinkat(parent, name, AT_REMOVEDIR) == 0;
+}
+
 static bool inhabited_cgroup(const struct cell *c, const char *tree, bool cut) {
   char events[256];
   if (cut && write_text(tree_path(c, tree, "cgroup.kill"), "1")) kill_headless(c, tree);
@@ -205,7 +220,11 @@ static bool inhabited_cgroup(const struct cell *c, const char *tree, bool cut) {
   ssize_t n = read(file, events, sizeof events - 1);
   close(file);
   events[n > 0 ? n : 0] = 0;
-  return n <= 0 ? errno != ENODEV : strstr(events, "populated 0") == NULL;
+  if (n <= 0) return errno != ENODEV;
+  if (strstr(events, "populated 0") == NULL) return true;
+  /* A frozen tree would freeze the next launch. Unlike a thaw, its removal is harmless if it comes late. */
+  read_text(tree_path(c, tree, "cgroup.freeze"), events, sizeof events);
+  return cut && events[0] == '1' && !remove_cgroup(AT_FDCWD, tree_path(c, tree, ""));
 }
 
 /* The line of a process in the one hierarchy of cgroup v2; "": none. */
@@ -249,11 +268,12 @@ bool escaped(bool cut) {
 }
 
 bool inhabited_cgroups(const struct cell *c, bool cut) {
-  bool found = false;
+  bool found = inhabited_cgroup(c, "freezer", cut); /* first, because it may still freeze the others */
   struct folder f = {.file = open(tree_path(c, "", ""), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   if (f.file < 0) return errno != ENOENT;
   for (const char *name; (name = next_entry(&f)) != NULL;) {
-    if (strcmp(name, "base") == 0 || is_promoted(name)) found |= inhabited_cgroup(c, name, cut);
+    bool of_services = strcmp(name, "base") == 0 || strcmp(name, "shared") == 0 || is_promoted(name);
+    if (of_services) found |= inhabited_cgroup(c, name, cut);
   }
   close(f.file);
   return found || f.filled < 0;
@@ -296,7 +316,7 @@ int refusal(const struct seat *s) {
   if (s->tree != EMERGENCY && s->n <= c->latch) return ECANCELED;
   if (s->tree != PROMOTED) return 0;
   if (c->epoch != s->n || c->phase > ARMED) return ECANCELED; /* also while it is demoted, before the latch */
-  if (lease_age(c) >= c->soft) return ETIME;
+  if (lease_age(c) >= c->soft || state_in(c->suspension) != RUNNING) return ETIME;
   uint64_t t = read_clock(CLOCK_BOOTTIME);
   for (int i = 0; i < 2; i++) {
     uint64_t beat = board->guards[i].beat;

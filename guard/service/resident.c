@@ -99,7 +99,7 @@ static void start_resident(char *program) {
 /* One in an epoch's tree would end with the epoch, and a cut would spare one in the guards' tree. */
 static bool is_in_base_tree(void) {
   const char *tree = strrchr(variable("KOI_TREE"), '/');
-  return tree == NULL || strcmp(tree, "/base") == 0;
+  return tree == NULL || strcmp(tree, "/base") == 0 || strcmp(tree, "/shared") == 0;
 }
 
 /* When this process ends, one end of the pipe is closed first, and the kernel signals the owner of the other.

@@ -112,7 +112,7 @@ static const char *arm(struct watch *w, uint64_t epoch, bool again) {
   if (!again && epoch <= c->latch) return "this epoch or a later one has ended here";
   if (w != watches && !is_name(c->group, sizeof c->group)) return "the group's name is none";
   struct watch fresh = {.soft = c->soft, .hard = c->hard, .cut = c->cut, .w = c->w, .class = c->class,
-      .retry = c->retry, .t0 = t0};
+      .retry = c->retry, .t0 = t0, .armed_until = since(t0, t)};
   if (fresh.soft > fresh.hard || fresh.hard > fresh.cut) return "its deadlines are out of order";
   const char *trouble = read_arm(&fresh, (int) (w - watches));
   if (trouble != NULL) return forget(&fresh), trouble;

@@ -16,6 +16,7 @@
 
 #include "../common/trees.h"
 #include "armed.h"
+#include "suspension.h"
 #include "holder.h"
 
 const char *device_path;
@@ -111,6 +112,7 @@ static bool is_safe(void) {
     bool armed = epoch != 0 && (c->armed[0] == epoch || c->armed[1] == epoch || w->refused == epoch);
     if ((w->epoch == 0 && !armed) || phase == CONFIRMED) continue;
     if (phase == UNCONFIRMED) return false;
+    if (is_suspended(w)) continue;
     if (w->epoch != 0 ? since(w->t0, t) >= w->hard : lease_age(c) >= c->hard) return false;
   }
   return true;

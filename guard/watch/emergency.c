@@ -15,6 +15,7 @@
 
 #include "../common/census.h"
 #include "../common/frames.h"
+#include "../common/suspension_word.h"
 #include "armed.h"
 
 uint64_t phase_of(const struct watch *w) { return cell_of(w)->phase; }
@@ -24,6 +25,12 @@ bool has_running_promote(const struct watch *w) {
 }
 
 bool left_in(const struct watch *w, enum tree t) {
+  uint64_t suspension = cell_of(w)->suspension;
+  if (t == ALL && state_in(suspension) == SUSPENDED) { /* SAFETY S5: only what is frozen */
+    bool left = left_in(w, FREEZER);
+    left |= left_in(w, PROMOTED);
+    return (scope_in(suspension) >= BASE_TREE && left_in(w, BASE)) || left;
+  }
   struct seat seat = seat_of(w, t);
   return inhabited_in_round(&seat, true, t == PROMOTED ? w->ending : w->latched);
 }

@@ -26,6 +26,7 @@
 #include "holder.h"
 #include "reboot.h"
 #include "shutdown.h"
+#include "suspension.h"
 
 #define LONGEST_PAUSE (100 * MILLI)
 
@@ -93,19 +94,21 @@ static void follow_lease(struct watch *w) {
   w->elapsed = since(w->t0, at);
   bool gone = gone_since != 0 && (board->handover == 0 || w->elapsed >= w->soft);
   bool due = w->forced || w->elapsed >= w->hard || (gone && w->class == 0);
+  if (phase <= ARMED) w->armed_until = w->elapsed;
+  bool runs = phase >= CUTTING || !follow_suspension(w, gone, &due);
   if (due && phase < CUTTING) move(w, phase, CUTTING);
-  else if (gone && phase < ORDERLY) move(w, phase, ORDERLY);
+  else if (gone && runs && phase < ORDERLY) move(w, phase, ORDERLY);
 }
 
 /* A round in which hundreds of groups begin their scripts can last longer than K. UNCONFIRMED must leave at
    Lcut all the same: soon after it, electors grant the group to another node (SAFETY E4, G5). */
 static void keep_deadlines(uint64_t boot) {
   if (boot < at.boot + 5 * MILLI) return;
-  at = now();
+  read_loop_clock();
   for (struct watch *w = watches + 1; w < watches + CELLS; w++) {
     if (w->epoch == 0) continue;
     follow_lease(w);
-    if (w->elapsed < w->cut || cell_of(w)->phase != CUTTING) continue;
+    if (w->elapsed < cut_deadline(w) || cell_of(w)->phase != CUTTING) continue;
     latch(w);
     if (!move(w, CUTTING, UNCONFIRMED)) continue;
     if (last_resort) reboot_now();
@@ -130,7 +133,8 @@ static void watch(struct watch *w) {
   follow_lease(w);
   uint64_t phase = c->phase;
   if (phase < ORDERLY) {
-    want((w->elapsed < w->soft ? w->soft : w->hard) - w->elapsed);
+    if (needs_freezer(w) && owns(w)) run_freezer(w);
+    if (w->elapsed < w->hard) want((w->elapsed < w->soft ? w->soft : w->hard) - w->elapsed);
     return;
   }
   if (phase == CONFIRMED) {
@@ -150,7 +154,8 @@ static void watch(struct watch *w) {
     if (!w->emptied && (waits || phase == CUTTING)) w->emptied = !left_in(w, ALL);
   }
   if (!owns(w)) return;
-  if (phase == CUTTING && w->elapsed >= w->cut && move(w, CUTTING, UNCONFIRMED) && last_resort) reboot_now();
+  bool overdue = phase == CUTTING && w->elapsed >= cut_deadline(w);
+  if (overdue && move(w, CUTTING, UNCONFIRMED) && last_resort) reboot_now();
   if (c->phase == UNCONFIRMED) announce(w, 'U');
   advance(w);
   if (waits) w->rests = at.boot + pause_of(w), want(pause_of(w));
@@ -198,7 +203,7 @@ static void begin_guard(void) {
   datagrams[1] = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);
   board->guards[me].pid = (uint64_t) getpid();
   say('H', watches, missing, strlen(missing));
-  at = now();
+  read_loop_clock();
   board->guards[me].beat = at.boot;
   for (int i = 0; i < CELLS; i++, c++) {
     uint64_t mine = (uint64_t) me + 1, epoch = c->epoch;
@@ -256,6 +261,7 @@ static bool is_daemon_gone(bool signalled) {
 }
 
 static void end_child(pid_t pid, int status) {
+  if (end_freezer(pid, status)) return;
   if (pid != holder) return end_job(pid, status);
   holder = 0;
   if (WIFEXITED(status)) complain("cannot start the process that keeps it open");
@@ -272,7 +278,7 @@ int keep_guard(const char *folder) {
   must(prctl(PR_SET_PDEATHSIG, SIGCHLD), "ask for a signal at the daemon's exit");
   int daemon = handle_of((pid_t) board->daemon);
   for (;;) {
-    at = now();
+    read_loop_clock();
     uint64_t begun = at.boot;
     uint64_t late = at.boot > planned ? at.boot - planned : 0;
     if (at.boot - turned > 60 * SECOND) turned = at.boot, worst[1] = worst[0], worst[0] = 0;

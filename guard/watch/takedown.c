@@ -4,6 +4,7 @@
 #include <signal.h>
 
 #include "emergency.h"
+#include "suspension.h"
 
 /* 126 and 127 are how `env` and shells report a program that they could not execute. */
 static bool could_not_run(int code) { return code == NOT_STARTED || code == 126 || code == 127; }
@@ -126,7 +127,7 @@ static void begin_cut(struct watch *w) {
   if (phase_of(w) == UNCONFIRMED && w->tries < 10) w->tries++;
   w->begun = w->elapsed;
   w->end = w->elapsed + ((w->cut - w->hard) << w->tries);
-  if (w->end < w->cut) w->end = w->cut;
+  if (w->end < cut_deadline(w)) w->end = cut_deadline(w);
   w->failed = w->emptied = false;
   enter(w, KILL_ALL);
 }

@@ -43,6 +43,9 @@ struct watch {
   uint32_t tries;               /* of a cut that could not be confirmed in time */
   bool failed, emptied, forced, twice;
   bool ending, latched; /* as the cell said before this round: no promote can begin; nothing can */
+  pid_t freezer;         /* the child that suspends or resumes; not positive: none */
+  uint64_t freezer_word; /* the cell's `suspension` for which it was started */
+  uint64_t armed_until;  /* since t0: when this guard last saw the phase ARMED, or armed the cell */
   char sending;
   uint64_t since, again, rests; /* CLOCK_BOOTTIME */
 };

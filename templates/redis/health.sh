@@ -290,6 +290,15 @@ read_status() {
   ended locked-out
 }
 
+# A suspended server may be killed, so its files must have all its data.
+report_freezable() {
+  local own='' server=''
+  [[ ${KOI_FEATURE_LEVEL:-0} -ge 6 && $files == whole ]] || return 0
+  # read fails at the end of the file, which has no zero byte.
+  read -rd '' own </proc/self/cgroup || read -rd '' server <"/proc/${info[process_id]}/cgroup" || :
+  [[ $own != *0::*/base || ${own##*0::} != "${server##*0::}" ]] || echo KOI_FREEZABLE
+}
+
 status() {
   local after_info=('INFO memory stats') reply code=91 summary='' room
   [[ $state != master ]] || after_info=("$WRITE_PROBE" 'ECHO probe-answered')
@@ -339,6 +348,7 @@ status() {
     [[ $(readlink "/proc/${info[process_id]}/exe") == *' (deleted)' ]]; then
     echo "KOI_RESTART_PENDING its program was replaced"
   fi
+  report_freezable
   [[ -z $summary ]] || echo "KOI_REPORT $summary"
   exit "$code"
 }

@@ -151,7 +151,7 @@ class UpgradeSteps:
         self.assertEqual((self.level, []), (view["level"], view["blockers"]))
         before = self.group("default")
         self.obeyed(machine, "upgrade", "finalize")
-        self.assertEqual(5, self.koi_json(machine, "upgrade", "status")["level"])
+        self.assertEqual(6, self.koi_json(machine, "upgrade", "status")["level"])
         self.check()
         after = self.group("default")
         self.assertEqual((before["master"], before["epoch"]), (after["master"], after["epoch"]))
@@ -410,7 +410,7 @@ class Level4Restarts(StoreUpgrade):
         machine.daemon_root, since = self.old, len(machine.said())
         machine.start()
         self.assertNotEqual(0, machine.exit_code(PATIENCE))
-        self.assertIn("level 5", machine.said(since))
+        self.assertIn("level 6", machine.said(since))
         machine.daemon_root = self.new
         self.check()
 
@@ -464,7 +464,7 @@ class Level2Runner(UpgradeSteps, ClusterCase):
         self.move_all("b")
         self.assertNotRegex(self.site["b"].said(), "a change of the agreed state")
         status = json.loads(self.site["b"].koi("status", "-o", "json").stdout)
-        self.assertEqual(5, status["level"])
+        self.assertEqual(6, status["level"])
         texts = [problem["text"] for problem in status["problems"]]
         self.assertEqual(["The quorum needs a: without it, every master stops"], texts)
         self.judge()

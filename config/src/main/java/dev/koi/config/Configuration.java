@@ -240,6 +240,11 @@ public record Configuration(
       electors = List.copyOf(electors);
     }
 
+    /** Whether a lease proves that no later epoch was granted, also after a lapse (SAFETY S1). */
+    public boolean allowsSuspension() {
+      return !electors.isEmpty() && etcd == null && tiebreak == Tiebreak.NONE;
+    }
+
     /** Without etcd. */
     public Cluster(
         int id,

@@ -76,7 +76,8 @@ final class ServiceConfParser {
             settings(),
             standbyOf(),
             get(ServiceKeys.ON_FAILURE).equals("rank"),
-            probing());
+            probing(),
+            find(ServiceKeys.SUSPEND));
     checkCombinations(options);
     if (options.ranksOnly()) {
       RankingChecks.objection(options).ifPresent(why -> refuse("on_failure", why));
@@ -385,6 +386,10 @@ final class ServiceConfParser {
       if (options.role() != null && options.role() != ServiceRole.ANY) {
         refuse("role", "links are checked on every node; remove this line");
       }
+    }
+    if (Boolean.TRUE.equals(options.suspend())
+        && (type instanceof ServiceType.Systemd || type instanceof ServiceType.Ocf)) {
+      refuse("suspend", "koi cannot freeze what type " + type.word() + " starts; remove this line");
     }
     if (type instanceof ServiceType.Systemd) {
       refuse("user", "systemd starts the unit; set User= in the unit");

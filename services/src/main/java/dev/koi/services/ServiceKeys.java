@@ -132,6 +132,17 @@ public final class ServiceKeys {
           .byDefault("fail")
           .comparing(o -> o.ranksOnly() ? "rank" : null);
 
+  static final ServiceKey<Boolean> SUSPEND =
+      key(
+              "suspend",
+              FLAG,
+              "Whether its group may be [suspended](../explanation/suspension.md) when the lease"
+                  + " lapses. `true` declares that its processes may be frozen.")
+          .otherwise("by type")
+          .with(PLAIN_ADDRESS, COMMON_WORD)
+          .since(FeatureLevel.SUSPENSION)
+          .comparing(ServiceOptions::suspend);
+
   static final ServiceKey<Leftover> LEFTOVER =
       key(
               "leftover",

@@ -78,8 +78,11 @@ public final class FeatureLevel {
   /** The operation that upgrades a replicated service to another major version. */
   public static final int REPLICA_UPGRADE = 5;
 
+  /** A master may be suspended: an older leader would give it no grace, and drop its standbys. */
+  public static final int SUSPENSION = 6;
+
   /** The highest level that this program supports. */
-  public static final int SUPPORTED = 5;
+  public static final int SUPPORTED = 6;
 
   /** Every node gives its problems a code. Nothing that is stored depends on it. */
   public static final int PROBLEM_CODES = 5;

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param allowed since when its LEASEs let the holder promote; null: not yet, or something is promoted
  *     elsewhere
  * @param idle whether it was recalled because the holder did not begin to promote
+ * @param graceFrom when this leader gave the holder a moment to renew (SAFETY S6); null if it has since
  */
 public record Desk(
     Epoch epoch,
@@ -26,14 +27,15 @@ public record Desk(
     @Nullable Moment renewed,
     boolean confirmed,
     @Nullable Moment allowed,
-    boolean idle) {
+    boolean idle,
+    @Nullable Moment graceFrom) {
 
   static Desk granted(Epoch epoch, NodeId holder, Moment now) {
-    return new Desk(epoch, holder, now, true, null, false, null, false);
+    return new Desk(epoch, holder, now, true, null, false, null, false, null);
   }
 
   static Desk inherited(Epoch epoch, NodeId holder, Moment now) {
-    return new Desk(epoch, holder, now, false, null, false, null, false);
+    return new Desk(epoch, holder, now, false, null, false, null, false, null);
   }
 
   /** Nobody ever asked to keep what this leader granted: nothing can have begun. */
@@ -47,15 +49,19 @@ public record Desk(
   }
 
   Desk heardRenew(Moment now) {
-    return new Desk(epoch, holder, applied, own, now, confirmed, allowed, idle);
+    return new Desk(epoch, holder, applied, own, now, confirmed, allowed, idle, null);
   }
 
   Desk heardQuorum(boolean contested, Moment now) {
     Moment since = contested ? null : allowed == null ? now : allowed;
-    return new Desk(epoch, holder, applied, own, renewed, true, since, idle);
+    return new Desk(epoch, holder, applied, own, renewed, true, since, idle, graceFrom);
   }
 
   Desk recalledIdle() {
-    return new Desk(epoch, holder, applied, own, renewed, confirmed, allowed, true);
+    return new Desk(epoch, holder, applied, own, renewed, confirmed, allowed, true, graceFrom);
+  }
+
+  Desk withGrace(Moment now) {
+    return new Desk(epoch, holder, applied, own, renewed, confirmed, allowed, idle, now);
   }
 }

@@ -683,6 +683,13 @@ public final class Elector {
       }
       return null;
     }
+    if (desk.graceFrom() != null && holder.timing().kind() == GroupClass.GRACEFUL) {
+      Moment graceEnd = desk.graceFrom().plus(RenewalGrace.of(holder.timing()));
+      if (at.now().isBefore(graceEnd)) {
+        recheckAt(graceEnd);
+        return null;
+      }
+    }
     Duration silence = at.now().waitedSince(lastSign(name, desk));
     return silence.compareTo(wait) > 0
         ? new ElectorReason.Silent(name, desk.epoch(), holder.node(), silence, wait)

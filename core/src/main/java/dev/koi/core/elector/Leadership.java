@@ -203,6 +203,15 @@ public record Leadership(
         next == null ? moves.without(group) : moves.with(group, next));
   }
 
+  /** Every holder gets a moment to renew (SAFETY S6). */
+  public Leadership withGrace(Moment now) {
+    Leadership next = this;
+    for (var desk : desks.entrySet()) {
+      next = next.with(desk.getKey(), desk.getValue().withGrace(now));
+    }
+    return next;
+  }
+
   /** Too few follow now. */
   Leadership countedFrom(Moment now) {
     return new Leadership(began, now, desks, freed, pulses, untaken, fitSince, timers, ranking, moves);

@@ -4,6 +4,8 @@ import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.Held;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -184,9 +186,10 @@ final class ReplicaRules {
   @Nullable ReplicaSet nextSet(ReplicaSet set) {
     SortedMap<Replica, Moment> unusable = new TreeMap<>();
     Set<Replica> overdue = new TreeSet<>();
+    boolean counts = set.promoted() && !isInterrupted(set.master());
     for (Replica node : set.sync().standbys()) {
       Duration grace = SetChanges.grace(replicas.heard().standby(node, set.epoch()));
-      if (grace != null && set.promoted()) {
+      if (grace != null && counts) {
         Moment since = timers.unusable().getOrDefault(node, at.now());
         unusable.put(node, since);
         Moment due = since.plus(grace);
@@ -210,6 +213,18 @@ final class ReplicaRules {
     awaitsPositions =
         step.awaitsPositions() || drained.awaitsPositions() || local.awaitsPositions();
     return step.next() == null && set.lagLimit() != null ? recordPosition(set) : step.next();
+  }
+
+  /** Whether a standby may be unusable only because its master is or was away (SAFETY S7). */
+  private boolean isInterrupted(Replica master) {
+    if (at.agreed().level() < FeatureLevel.SUSPENSION) {
+      return false;
+    }
+    Peer peer = at.heard().peer(master.id());
+    GroupReport report = peer == null ? null : peer.group(name);
+    Held held = report == null ? null : report.held();
+    return replicas.heard().report(master) == null
+        || (held != null && held.continuity() != Held.Continuity.STEADY);
   }
 
   /** At once while the set has no position of the master, and then at intervals. */

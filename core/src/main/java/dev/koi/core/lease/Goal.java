@@ -43,8 +43,13 @@ public sealed interface Goal {
    * @param epoch what is promoted under another one is demoted first
    * @param mayBegin a lease was answered for exactly this epoch and enough of it is left to begin a
    *     promote; false: what is promoted stays so, and nothing more is promoted
+   * @param suspended the guards may have frozen the group, so its scripts neither begin nor time out
    */
-  record Master(Epoch epoch, boolean mayBegin) implements Goal {}
+  record Master(Epoch epoch, boolean mayBegin, boolean suspended) implements Goal {
+    public Master(Epoch epoch, boolean mayBegin) {
+      this(epoch, mayBegin, false);
+    }
+  }
 
   /**
    * Kill every process of the group now, demote and stop what may be promoted, and stay stopped. Done
@@ -71,6 +76,11 @@ public sealed interface Goal {
    * @param why for the log
    */
   record HandsOff(String why) implements Goal {}
+
+  /** See {@link Master#suspended}. */
+  default boolean isSuspended() {
+    return this instanceof Master master && master.suspended();
+  }
 
   /** Whether services shall run, or are left running. */
   default boolean isUp() {

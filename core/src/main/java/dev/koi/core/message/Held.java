@@ -4,7 +4,20 @@ import dev.koi.core.lease.Timing;
 import dev.koi.core.name.Epoch;
 
 /** What a runner does with the epoch that it holds. */
-public record Held(Epoch epoch, Timing timing, Phase phase) {
+public record Held(Epoch epoch, Timing timing, Phase phase, Continuity continuity) {
+
+  public Held(Epoch epoch, Timing timing, Phase phase) {
+    this(epoch, timing, phase, Continuity.STEADY);
+  }
+
+  /** Whether a suspension has interrupted the master (SAFETY S7). */
+  public enum Continuity {
+    STEADY,
+    /** It has not served since its lease lapsed. */
+    SUSPENDED,
+    /** It serves again, and its standbys may not have reconnected yet. */
+    RESUMED,
+  }
 
   /** How far it is. */
   public enum Phase {

@@ -168,14 +168,19 @@ public final class ReplicaRunner {
 
   /** Does what follows from the conditions and the time. Repeat it until it returns nothing. */
   public List<ReplicaOutput> step(ReplicaConditions next, Moment now) {
+    if (next.goal().isSuspended() || (at != null && at.goal().isSuspended())) {
+      slot.suspended(now);
+    }
     finish(slot.expire(now), now);
     // What a script's end has asked for comes first: it changes the conditions.
     if (outputs.isEmpty()) {
       at = next;
       wake = null;
-      decide(next, now);
-      backups.step(isMaster(next) && next.mayRun() ? next.service() : null, next.wall(), now);
-      observeReads(next, now);
+      if (!next.goal().isSuspended()) {
+        decide(next, now);
+        backups.step(isMaster(next) && next.mayRun() ? next.service() : null, next.wall(), now);
+        observeReads(next, now);
+      }
     }
     List<ReplicaOutput> result = List.copyOf(outputs);
     outputs.clear();
@@ -706,6 +711,9 @@ public final class ReplicaRunner {
 
   /** When a step is needed without an event; null if never. */
   public @Nullable Moment nextWake() {
+    if (at != null && at.goal().isSuspended()) {
+      return null;
+    }
     return earlier(earlier(wake, slot.deadline()), backups.nextWake());
   }
 

@@ -246,4 +246,13 @@ final class ScriptSlot {
       case Ending.NotBegun n -> new ScriptOutcome.NotBegun(n.why());
     };
   }
+
+  /** The script may be frozen: its time starts again, and a monitoring call does not count. */
+  void suspended(Moment now) {
+    if (task instanceof ReplicaTask.Monitor) {
+      interrupt(now);
+    } else if (signal == Signal.NONE) {
+      deadline = now.plus(timeout);
+    }
+  }
 }

@@ -37,7 +37,9 @@ final class Endings {
       case Phase.Asked asked -> StatusRule.answeredFromRest(turn, said, asked, end);
       case Phase.Started _, Phase.Promoted _ -> {
         List<ServiceProblem> reported = ScriptLines.findings(said.name(), report.lastLines());
-        Findings found = said.findings().withReported(reported, FactLines.read(report.lastLines()));
+        boolean freezable = report.lastLines().contains(ScriptLines.FREEZABLE);
+        Findings found =
+            said.findings().withReported(reported, FactLines.read(report.lastLines()), freezable);
         yield said.ranksOnly()
             ? RankingRule.answered(turn, said.with(found), end)
             : StatusRule.answered(turn, said.with(found), end);
@@ -111,7 +113,7 @@ final class Endings {
 
   private static ServiceRun started(Turn turn, ServiceRun service, End end) {
     if (end.succeeded()) {
-      Findings unasked = service.findings().withReported(List.of(), ReplicaFacts.NONE);
+      Findings unasked = service.findings().withReported(List.of(), ReplicaFacts.NONE, false);
       return service.with(new Phase.Started()).with(ServiceRun.Health.UNKNOWN).with(unasked);
     }
     return takeDown(fail(turn, service, end));

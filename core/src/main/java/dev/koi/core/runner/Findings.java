@@ -15,14 +15,16 @@ import org.jspecify.annotations.Nullable;
  * @param interruptions how often in a row it was found stopped, or no longer master, soon after the
  *     time before
  * @param stableAt when these are forgotten unless another follows; null if there was none
+ * @param freezable whether its last status has found the server in the group's process trees
  */
 record Findings(
     List<ServiceProblem> reported,
     ReplicaFacts facts,
     int interruptions,
-    @Nullable Moment stableAt) {
+    @Nullable Moment stableAt,
+    boolean freezable) {
 
-  static final Findings NONE = new Findings(List.of(), ReplicaFacts.NONE, 0, null);
+  static final Findings NONE = new Findings(List.of(), ReplicaFacts.NONE, 0, null, false);
 
   /** A single crash that a restart has cured is no lasting problem. */
   private static final int UNSTABLE_FROM = 3;
@@ -34,10 +36,10 @@ record Findings(
     reported = List.copyOf(reported);
   }
 
-  Findings withReported(List<ServiceProblem> next, ReplicaFacts nextFacts) {
-    return next.equals(reported) && nextFacts.equals(facts)
+  Findings withReported(List<ServiceProblem> next, ReplicaFacts nextFacts, boolean inTrees) {
+    return next.equals(reported) && nextFacts.equals(facts) && inTrees == freezable
         ? this
-        : new Findings(next, nextFacts, interruptions, stableAt);
+        : new Findings(next, nextFacts, interruptions, stableAt, inTrees);
   }
 
   /** The service has stopped, or left the master's role, without an order. */
@@ -45,7 +47,8 @@ record Findings(
     Duration intervals = statusInterval.multipliedBy(STABLE_AFTER_INTERVALS);
     Duration window = intervals.compareTo(MIN_STABLE_AFTER) > 0 ? intervals : MIN_STABLE_AFTER;
     int earlier = stableAt != null && now.isBefore(stableAt) ? interruptions : 0;
-    return new Findings(reported, facts, Math.min(earlier + 1, UNSTABLE_FROM), now.plus(window));
+    return new Findings(
+        reported, facts, Math.min(earlier + 1, UNSTABLE_FROM), now.plus(window), freezable);
   }
 
   /** Until when it counts as unstable; null if it does not. */

@@ -25,6 +25,8 @@ final class Inputs {
       case RunnerInput.Clean _ -> clean(turn);
       case RunnerInput.TakenDown down ->
           turn.services.replaceAll((_, service) -> Demotion.takenDown(turn, service, down.confirmed()));
+      case RunnerInput.SuspensionEnded _ ->
+          turn.services.replaceAll((_, service) -> SuspensionRules.ended(turn, service));
       case RunnerInput.Recover _ -> Faults.recoverAsked(turn);
       case RunnerInput.WatcherEnded ended -> checkNow(turn, ended.service());
       case RunnerInput.StatusDue due -> checkNow(turn, due.service());

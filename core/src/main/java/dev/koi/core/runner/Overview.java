@@ -46,6 +46,9 @@ record Overview(boolean broken, boolean disabled, boolean ready, boolean down, b
     if (failing()) {
       return NodeState.FAILED;
     }
+    if (goal.isSuspended()) {
+      return NodeState.LIVE;
+    }
     if (master) {
       return NodeState.MASTER;
     }

@@ -66,6 +66,9 @@ final class Patience {
   }
 
   private static @Nullable Moment wake(Turn turn, ServiceRun service) {
+    if (turn.isSuspended(service)) {
+      return null;
+    }
     Running running = service.running();
     if (running != null || isIdle(turn.goal) || turn.isHeld(service)) {
       return running == null ? null : running.next();

@@ -44,6 +44,9 @@ final class Progress {
 
   /** The service after its next move; the same if it has none now. */
   private static ServiceRun advance(Turn turn, ServiceRun service) {
+    if (turn.isSuspended(service)) {
+      return service;
+    }
     Running running = service.running();
     if (running != null) {
       return service.ranksOnly() && running.action() == Action.STATUS && service.phase().isUp()

@@ -58,6 +58,9 @@ public sealed interface RunnerInput {
    */
   record TakenDown(boolean confirmed) implements RunnerInput {}
 
+  /** The guards have ended a suspended epoch for certain, and killed only what was frozen. */
+  record SuspensionEnded() implements RunnerInput {}
+
   /** The service's watcher has ended, so its status is due now. See {@link ServiceWatches}. */
   record WatcherEnded(ServiceName service) implements RunnerInput {}
 

@@ -22,6 +22,9 @@ public final class ScriptLines {
   /** How many problems and notices of one status count. */
   public static final int MAX_FINDINGS = 8;
 
+  /** A database's status has found the server in the group's process trees (SAFETY S1). */
+  static final String FREEZABLE = "KOI_FREEZABLE";
+
   private static final String PROBLEM = "KOI_PROBLEM";
   private static final String NOTICE = "KOI_NOTICE";
   private static final String REPAIRED = "KOI_REPAIRED";
@@ -42,6 +45,7 @@ public final class ScriptLines {
         || text(ADVICE, line) != null
         || text(REPAIRED, line) != null
         || line.equals(RECHECK)
+        || line.equals(FREEZABLE)
         || FactLines.isFact(line);
   }
 

@@ -78,6 +78,7 @@ final class SettingsChange {
     ServiceOptions after = found.options();
     List<String> reloaded = found.setup().reloadedVariables();
     return before.type().runsLike(after.type())
+        && (before.mayBeFrozen() || !after.mayBeFrozen()) // it may run outside the frozen trees
         && Objects.equals(before.user(), after.user())
         && without(reloaded, before.environment()).equals(without(reloaded, after.environment()))
         && controlsTheSame(known.setup().adapter(), found.setup().adapter());

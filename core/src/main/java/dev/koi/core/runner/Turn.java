@@ -39,6 +39,7 @@ final class Turn {
   private final @Nullable ServiceName held;
   private final boolean wasCut;
   private final boolean rested;
+  private final boolean wasSuspended;
   private final boolean wasHandedOff;
   private @Nullable Moment urgentUntil;
   private @Nullable Epoch reached;
@@ -59,11 +60,15 @@ final class Turn {
     urgentUntil = state.urgentUntil();
     nextId = state.nextId();
     wasCut = state.goal() instanceof Goal.Cut;
+    wasSuspended = state.goal().isSuspended();
     rested = state.goal() instanceof Goal.Rest;
     wasHandedOff = state.goal() instanceof Goal.HandsOff;
   }
 
   RunnerStep run(RunnerInput input) {
+    if (wasSuspended || goal.isSuspended()) {
+      services.replaceAll((_, service) -> SuspensionRules.suspended(service, now));
+    }
     Inputs.apply(this, input);
     hurry();
     if (goal instanceof Goal.Cut cut && !wasCut) {
@@ -177,6 +182,11 @@ final class Turn {
     Promotion promotion = service.promotion();
     boolean other = promotion != null && !promotion.epoch().equals(master.epoch());
     return !other && !master.epoch().equals(surrendered);
+  }
+
+  /** Whether its processes may be frozen now, so that nothing is done with it. */
+  boolean isSuspended(ServiceRun service) {
+    return goal.isSuspended() && !SuspensionRules.isUnaffected(service);
   }
 
   /** Whether its next script must wait; see {@link GroupRunner#step}. A demotion never waits. */
@@ -309,7 +319,7 @@ final class Turn {
 
   private Map<String, String> environment(ServiceRun service, Action action) {
     Promotion promotion = service.promotion();
-    boolean promoted = promotion != null && wantsPromoted(service);
+    boolean promoted = promotion != null && wantsPromoted(service) && !goal.isSuspended();
     Map<String, String> environment = service.spec().environment(settings);
     environment.put("KOI_IS_PROMOTED", promoted ? "1" : "0");
     // The last promote may have ended in this very step.

@@ -26,6 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param standbyOf null unless it may only run beside a standby of another group
  * @param ranksOnly {@code on_failure rank}: a failing status only ranks the node lower
  * @param probing how other nodes use it as a client does
+ * @param suspend whether its group may be suspended; null: by its type
  */
 public record ServiceOptions(
     ServiceType type,
@@ -41,7 +42,8 @@ public record ServiceOptions(
     Map<String, String> settings,
     @Nullable StandbyOf standbyOf,
     boolean ranksOnly,
-    Probing probing) {
+    Probing probing,
+    @Nullable Boolean suspend) {
 
   /** The script that prepares a planned move. A service declares it by giving it a time-out. */
   public static final String PREPARE = "prepare";
@@ -197,7 +199,8 @@ public record ServiceOptions(
         Map.of(),
         null,
         false,
-        Probing.DEFAULT);
+        Probing.DEFAULT,
+        null);
   }
 
   /**
@@ -222,6 +225,13 @@ public record ServiceOptions(
     Leftover inner = mount();
     Leftover outer = inner == null ? null : other.mount();
     return inner != null && outer != null && inner.isBelow(outer);
+  }
+
+  /** Whether it declares that freezing its processes ends all its effects (SAFETY S1). */
+  public boolean mayBeFrozen() {
+    return Boolean.TRUE.equals(suspend)
+        && !isDatabase()
+        && (type instanceof ServiceType.Scripts || type instanceof ServiceType.Run);
   }
 
   /** See {@link Replicated#database}. */
@@ -257,7 +267,8 @@ public record ServiceOptions(
         settings,
         standbyOf,
         ranksOnly,
-        probing);
+        probing,
+        suspend);
   }
 
   /** The same with other replication settings. */
@@ -276,6 +287,7 @@ public record ServiceOptions(
         settings,
         standbyOf,
         ranksOnly,
-        probing);
+        probing,
+        suspend);
   }
 }

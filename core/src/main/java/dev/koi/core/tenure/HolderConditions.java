@@ -1,5 +1,6 @@
 package dev.koi.core.tenure;
 
+import dev.koi.core.lease.Suspension;
 import dev.koi.core.name.Epoch;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,19 @@ public record HolderConditions(Intent intent, Services services, Guards guards, 
       Cover cover,
       boolean enforcing,
       @Nullable String takingDown,
-      @Nullable String killingRemains) {
+      @Nullable String killingRemains,
+      Suspension suspension) {
+
+    /** Without a permit to suspend. */
+    public Guards(
+        boolean able,
+        boolean free,
+        Cover cover,
+        boolean enforcing,
+        @Nullable String takingDown,
+        @Nullable String killingRemains) {
+      this(able, free, cover, enforcing, takingDown, killingRemains, Suspension.NONE);
+    }
 
     /** With {@code node.guard off}, and nothing left by an earlier run. */
     public static final Guards OFF = new Guards(true, true, Cover.ARMED, false, null, null);

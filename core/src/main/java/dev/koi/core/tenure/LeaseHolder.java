@@ -6,6 +6,7 @@ import dev.koi.core.agreed.Marks;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Goal;
 import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.lease.Suspension;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.Message.Lease;
 import dev.koi.core.message.Message.Released;
@@ -147,13 +148,18 @@ public record LeaseHolder(
 
   /** A renewal was answered (SAFETY R2); for maintenance, the deadlines are lifted (M2). */
   public LeaseHolder answered(Lease lease, Moment now) {
+    return answered(lease, lease.pinned(), now);
+  }
+
+  /** The same, where a suspension may put the maintenance off (SAFETY S1). */
+  public LeaseHolder answered(Lease lease, boolean disarms, Moment now) {
     RunnerLease held = tenure.lease();
     if (held == null || !isFor(held, lease)) {
       return this;
     }
     Duration took = held.roundTrip(lease.nonce(), now);
     Tenure answered = tenure.withLease(held.answered(lease.nonce(), lease.contested(), now));
-    return with(lease.pinned() && took != null && !held.ended() ? answered.disarm() : answered);
+    return with(disarms && took != null && !held.ended() ? answered.disarm() : answered);
   }
 
   private boolean isFor(RunnerLease held, Lease lease) {
@@ -191,9 +197,26 @@ public record LeaseHolder(
     return with(tenure.giveUp(GiveUp.UNFIT));
   }
 
+  /** Whether the guards have suspended the group, or are due to (SAFETY S3). */
+  public boolean isSuspended(Suspension suspension, Moment now) {
+    RunnerLease lease = tenure.lease();
+    return lease != null
+        && (suspension.isActive()
+            || (suspension.isPermitted() && lease.stage(now) != RunnerLease.Stage.LIVE));
+  }
+
+  /** A suspended group shall not resume, so the guards end it (SAFETY S5). */
+  public LeaseHolder abandon() {
+    RunnerLease lease = tenure.lease();
+    return lease == null || lease.ended()
+        ? this
+        : with(tenure.withLease(lease.end()).giveUp(GiveUp.LAPSED));
+  }
+
   /** Lets the lease lapse, or gives it up if this node cannot or must not keep it. */
   public LeaseHolder tick(HolderConditions at, Moment now) {
-    Tenure next = tenure.tick(now);
+    boolean suspended = isSuspended(at.guards().suspension(), now);
+    Tenure next = suspended ? tenure : tenure.tick(now);
     RunnerLease lease = next.lease();
     Tenure.Standing standing = next.standing(now);
     if (lease == null || standing == Tenure.Standing.AT_REST) {
@@ -207,7 +230,8 @@ public record LeaseHolder(
       return with(ended.giveUp(services.unconfirmed() ? GiveUp.UNFIT : GiveUp.LAPSED));
     }
     if (at.intent().down() != null) {
-      return with(next.giveUp(GiveUp.STOPPING));
+      LeaseHolder stopping = with(next.giveUp(GiveUp.STOPPING));
+      return suspended && !lease.mayBegin(now) ? stopping.abandon() : stopping;
     }
     boolean unpromoted = standing == Tenure.Standing.MASTER && !services.anythingPromoted();
     boolean cannotBegin = unpromoted && (!services.ready() || cover == Cover.REFUSED);
@@ -259,6 +283,9 @@ public record LeaseHolder(
     Tenure.Standing standing = tenure.standing(now);
     if (guards.takingDown() != null) {
       return new Goal.HandsOff(guards.takingDown());
+    }
+    if (lease != null && isSuspended(guards.suspension(), now)) {
+      return new Goal.Master(lease.epoch(), false, true);
     }
     if (standing == Tenure.Standing.AT_REST || (lease == null && intent.maintained())) {
       return new Goal.Rest("maintenance is on");

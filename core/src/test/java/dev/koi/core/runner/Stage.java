@@ -87,7 +87,7 @@ final class Stage {
   static ServiceOptions ranking(int fall, int rise) {
     return new ServiceOptions(
         new ServiceType.Scripts(), null, Map.of(), null, Map.of(), null, fall, rise, null, List.of(),
-        Map.of(), null, true, Probing.DEFAULT);
+        Map.of(), null, true, Probing.DEFAULT, null);
   }
 
   static ServiceSpec spec(

@@ -2,6 +2,7 @@ package dev.koi.node.controller;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.elector.Decision;
@@ -17,6 +18,7 @@ import dev.koi.core.elector.MaintenanceTimers;
 import dev.koi.core.elector.PlannedMove;
 import dev.koi.core.elector.Preparation;
 import dev.koi.core.elector.Remembrance;
+import dev.koi.core.elector.RenewalGrace;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Message;
@@ -68,6 +70,7 @@ public final class Controller {
   private @Nullable Moment renewsOnlyUntil;
 
   private Map<GroupName, NodeName> converted = Map.of();
+  private final RenewalGrace grace = new RenewalGrace();
   private Impasse impasse = Impasse.NONE;
   private final LeadYielding yielding = new LeadYielding();
   private GroupScheduler scheduler = new GroupScheduler();
@@ -112,6 +115,7 @@ public final class Controller {
     store.step(state.heard(), now);
     agreement.step(state.heard(), now);
     updateLeadership(now);
+    giveGrace(now);
     applyCommitted(now);
     if (renewsOnlyUntil != null && now.isBefore(renewsOnlyUntil)) {
       return;
@@ -286,6 +290,15 @@ public final class Controller {
       agreement.gone(run.node(), state.heard(), now);
       updateLeadership(now);
       heartbeats.sendAtOnce(); // the others shall know at once whom this node hears and follows
+    }
+  }
+
+  private void giveGrace(Moment now) {
+    var lease = self.configuration().time().lease();
+    if (state.agreed().level() >= FeatureLevel.SUSPENSION
+        && self.configuration().cluster().allowsSuspension()
+        && grace.step(agreement.term(), state.leads(), state.followsQuorum(now), lease, now)) {
+      state.setLeadership(leadership().withGrace(now));
     }
   }
 

@@ -99,6 +99,10 @@ final class Armoury implements Watchman.Events {
   /** Tells of phases that nobody has told of. From any thread. */
   void tellPhases() {
     for (int cell = 1; cell <= highest; cell++) {
+      GuardWord changed = slots[cell].suspensionNews();
+      if (changed != null) {
+        words.accept(changed);
+      }
       GuardWord.@Nullable Entered news = slots[cell].news();
       if (news != null) {
         words.accept(news);

@@ -90,7 +90,8 @@ final class Cells {
     ARMED(96),
     /** What a run before this one left: see {@link Legacy#cells}. */
     LEFT(112),
-    LEFT_ARMED(120);
+    LEFT_ARMED(120),
+    SUSPENSION(248);
 
     final int offset;
 
@@ -110,7 +111,7 @@ final class Cells {
   static final long TICK = 10_000_000;
 
   private static final int GROUP = 128;
-  static final int GROUP_BYTES = 128;
+  static final int GROUP_BYTES = 120;
   private static final VarHandle WORD = ValueLayout.JAVA_LONG.varHandle();
 
   private static final FileAttribute<?> PRIVATE =
@@ -192,6 +193,10 @@ final class Cells {
     if (value > get(offset)) {
       set(offset, value);
     }
+  }
+
+  boolean compareAndSet(int cell, Word word, long expected, long value) {
+    return WORD.compareAndSet(memory, (long) word.of(cell), expected, value);
   }
 
   long get(Head word) {

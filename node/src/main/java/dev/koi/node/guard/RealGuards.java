@@ -1,5 +1,6 @@
 package dev.koi.node.guard;
 
+import dev.koi.core.lease.Suspension;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.lease.Watchdog;
 import dev.koi.core.name.Epoch;
@@ -276,6 +277,13 @@ public final class RealGuards implements Guards, AutoCloseable {
     if (cell != Seats.NONE) {
       armoury.slot(cell).renewed(epoch, answered);
     }
+  }
+
+  @Override
+  public Suspension requestSuspension(
+      GroupName group, Epoch epoch, Suspension.@Nullable Scope permit, boolean resume) {
+    int cell = seats.find(group);
+    return cell == Seats.NONE ? Suspension.NONE : armoury.slot(cell).request(epoch, permit, resume);
   }
 
   @Override

@@ -95,6 +95,7 @@ public final class Seats {
       case BASE -> 0;
       case PROMOTED -> 1;
       case EMERGENCY -> 2;
+      case SHARED -> 3;
     };
   }
 }

@@ -1,5 +1,6 @@
 package dev.koi.node.guard;
 
+import dev.koi.core.lease.Suspension;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
@@ -35,6 +36,7 @@ final class Slot {
 
   private final Cells cells;
   private long told;
+  private long toldSuspension;
   private Epoch answeredEpoch = Epoch.NONE;
   private Moment answered = Moment.ofNanos(0);
 
@@ -68,6 +70,8 @@ final class Slot {
     if (cells.get(number, Word.EPOCH) != what.epoch().number()) { // else it is armed again
       cells.set(Cells.promotesAt(number), (t0.boot() / Cells.TICK) << 16);
     }
+    toldSuspension = new Suspension(cells.get(number, Word.SUSPENSION)).cleared().word();
+    cells.set(number, Word.SUSPENSION, toldSuspension);
     cells.set(number, Word.OWNER, 0);
     cells.set(number, Word.PHASE, PhaseWord.ARMED);
     cells.set(number, Word.T0_BOOT, t0.boot());
@@ -99,6 +103,29 @@ final class Slot {
     told = cells.get(number, Word.PHASE);
     GuardPhase phase = PhaseWord.of(told);
     return phase == null ? null : new GuardWord.Entered(group, held.epoch(), phase);
+  }
+
+  /** See {@link dev.koi.node.port.Guards#requestSuspension}. */
+  synchronized Suspension request(Epoch epoch, Suspension.@Nullable Scope permit, boolean resume) {
+    while (holds(epoch)) {
+      long seen = cells.get(number, Word.SUSPENSION);
+      Suspension next = new Suspension(seen).requested(permit, resume && !isEnding());
+      if (next.word() == seen || cells.compareAndSet(number, Word.SUSPENSION, seen, next.word())) {
+        toldSuspension = next.word();
+        return next;
+      }
+    }
+    return Suspension.NONE;
+  }
+
+  /** Null unless the guards have changed the suspension since the last look. */
+  synchronized @Nullable GuardWord suspensionNews() {
+    GroupName group = this.group;
+    if (held == null || group == null || cells.get(number, Word.SUSPENSION) == toldSuspension) {
+      return null;
+    }
+    toldSuspension = cells.get(number, Word.SUSPENSION);
+    return new GuardWord.SuspensionChanged(group);
   }
 
   boolean isArmedBy(int guard) {

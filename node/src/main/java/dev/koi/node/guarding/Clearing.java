@@ -88,6 +88,11 @@ final class Clearing {
     return removal.left().stream().map(Leftover::name).toList();
   }
 
+  /** Whether all that may be there belongs to virtual IPs, so that a suspension can remove it. */
+  boolean hasOnlyVirtualIps() {
+    return removal.left().stream().allMatch(Leftover::isOfVip);
+  }
+
   /** Takes what a predecessor {@link #expected}. */
   void resume(List<String> names) {
     removal = Removal.of(names.stream().map(Leftover::named).toList());

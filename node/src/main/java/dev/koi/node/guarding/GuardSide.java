@@ -7,6 +7,7 @@ import dev.koi.core.guard.Wish;
 import dev.koi.core.lease.Goal;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.lease.Suspension;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.reason.HolderReason;
@@ -56,6 +57,12 @@ public final class GuardSide {
   private final Sweep sweep;
   private final Terms terms;
   private @Nullable Handed handed;
+  private final Scripts scripts;
+  private Suspension suspension = Suspension.NONE;
+  private boolean cgroups;
+
+  /** The epoch whose suspension the daemon has had to end without the guards. */
+  private Epoch killed = Epoch.NONE;
 
   /** The services at the last step. */
   private @Nullable RunnerState known;
@@ -87,6 +94,7 @@ public final class GuardSide {
       Before before,
       Remains remains) {
     this.diary = diary;
+    this.scripts = scripts;
     this.watchmen = watchmen;
     this.guards = watchmen.guards();
     this.sealed = watchmen.sealed();
@@ -147,7 +155,54 @@ public final class GuardSide {
         lease == null ? Cover.PENDING : cover(lease, watch, now),
         lease != null && willEnd(lease, watch),
         handsOff(),
-        haunting());
+        haunting(),
+        suspension());
+  }
+
+  /** As of the last {@link #requestSuspension}; none once the guards have begun to end the epoch. */
+  public Suspension suspension() {
+    return guarding.stage() == Guarding.Stage.ARMED ? suspension : Suspension.NONE;
+  }
+
+  /** Whether the guards' cut has killed only what was frozen (SAFETY S5). */
+  public boolean hasEndedSuspension() {
+    return suspension.state() == Suspension.State.SUSPENDED && !killed.equals(guarding.epoch());
+  }
+
+  /** As of the last {@link #requestSuspension}. */
+  public boolean hasCgroups() {
+    return cgroups;
+  }
+
+  /** Gives or withdraws the permit, resumes if the lease allows it, and reads the state (SAFETY S1, S4). */
+  public void requestSuspension(@Nullable RunnerLease lease, Suspension.@Nullable Scope permit, Moment now) {
+    Guards.Watch watch = watchmen.watch(now);
+    cgroups = watch != null && watch.cgroups();
+    if (guards == null || watch == null || lease == null || guarding.isFree()) {
+      suspension = Suspension.NONE;
+      return;
+    }
+    boolean unguarded =
+        lease.stage(now) == RunnerLease.Stage.OVER
+            && !willEnd(lease, watch)
+            && !watchmen.mayBeWaking(lease.timing().budget(), now);
+    boolean armed = guarding.stage() == Guarding.Stage.ARMED && guarding.refusal() == null;
+    boolean permits = permit != null && armed && !unguarded && clearing.hasOnlyVirtualIps();
+    boolean resumes = lease.mayBegin(now) && cover(lease, watch, now) == Cover.ARMED;
+    suspension = guards.requestSuspension(group, lease.epoch(), permits ? permit : null, resumes);
+    if (unguarded && suspension.isActive() && suspension.state() != Suspension.State.SUSPENDED) {
+      killWithoutGuards(lease.epoch(), now);
+    }
+  }
+
+  /** SAFETY S3. No script can run in a frozen tree, so the guards confirm it when they are back. */
+  private void killWithoutGuards(Epoch epoch, Moment now) {
+    boolean open = guarding.stage() == Guarding.Stage.ARMED || guarding.stage() == Guarding.Stage.ENDING;
+    if (open && !killed.equals(epoch)) {
+      killed = epoch;
+      scripts.left(group, Epoch.NONE, true, 0);
+      clearing.step(now);
+    }
   }
 
   private Cover cover(RunnerLease lease, Guards.Watch watch, Moment now) {
@@ -239,7 +294,8 @@ public final class GuardSide {
 
   /** Whether nobody guards what is promoted: both are silent for K (SAFETY G1), or its device is not fed. */
   private boolean isAbandoned(RunnerLease lease, Guards.Watch watch, Moment now) {
-    boolean silent = watch.silent().compareTo(lease.timing().budget()) > 0;
+    Duration budget = lease.timing().budget();
+    boolean silent = watch.silent().compareTo(budget) > 0 && !watchmen.mayBeWaking(budget, now);
     return guarding.isHandedOver() && (silent || !terms.keep(lease.timing(), now));
   }
 
@@ -273,7 +329,7 @@ public final class GuardSide {
           case GuardWord.Disarmed w -> guarding.disarmed(w.guard(), w.epoch());
           case GuardWord.Entered w -> guarding.entered(w.epoch(), w.phase());
           case GuardWord.Lost w -> guarding.lost(w.guard());
-          case GuardWord.Hello _, GuardWord.Said _ -> guarding;
+          case GuardWord.Hello _, GuardWord.Said _, GuardWord.SuspensionChanged _ -> guarding;
         };
     if (word instanceof GuardWord.Armed || word instanceof GuardWord.Refused) {
       refusals.heard(guarding, now);
@@ -381,7 +437,8 @@ public final class GuardSide {
             || !services.needsTheSameDuties(before.services());
     // Before its first answer a successor may know no elector, and would replace the tickets with none.
     afresh &= resumedAt == null || tenure.lease() == null || !resumedAt.equals(tenure.lease().answered());
-    Wish wish = Wish.of(tenure, services.releasable() || services.awaitsSweep(), afresh, now);
+    boolean demoted = (services.releasable() || services.awaitsSweep()) && !suspension().coversLapse();
+    Wish wish = Wish.of(tenure, demoted, afresh, now);
     RunnerLease lease = tenure.lease();
     clear(wish, lease, services, now);
     Guarding.Step step = guarding.step(wish, now);
@@ -419,7 +476,10 @@ public final class GuardSide {
     boolean stuck =
         guarding.stage() == Guarding.Stage.SWEEPING
             && (clearing.failure() != null || sweep.isStuck(now));
-    boolean failed = services.unconfirmed() || stuck;
+    RunnerLease lease = tenure.lease();
+    boolean abandoned =
+        lease != null && (killed.equals(lease.epoch()) || (lease.ended() && suspension().isActive()));
+    boolean failed = services.unconfirmed() || stuck || abandoned;
     if (guards != null && (revoked || failed) && cut.stage() != guarding.stage()) {
       guarding = cut;
       guards.cut(group, guarding.epoch());

@@ -8,6 +8,7 @@ import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.GuardWord;
 import dev.koi.node.port.Guards;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -31,6 +32,7 @@ public final class Watchmen {
   private @Nullable String lost;
   private @Nullable String deviceComplaint;
   private long worded = -1;
+  private @Nullable Moment woke;
 
   /** Null: not read yet in this event. */
   private Guards.@Nullable Watch watch;
@@ -45,6 +47,17 @@ public final class Watchmen {
   /** A new event begins. The guards' state is read once in each, however many groups ask for it. */
   public void invalidate() {
     watch = null;
+  }
+
+  /** The daemon has stood still until now. Pauses in a row count as one. */
+  public void paused(Moment now) {
+    Duration budget = self.configuration().time().lease().budget();
+    woke = woke == null || now.since(woke).compareTo(budget.multipliedBy(2)) > 0 ? now : woke;
+  }
+
+  /** Whether guards that stood still with the daemon may not have beaten yet (SAFETY G1). */
+  boolean mayBeWaking(Duration budget, Moment now) {
+    return woke != null && now.since(woke).compareTo(budget.dividedBy(2)) < 0;
   }
 
   /** How the guards are; null if there are none. */
@@ -90,6 +103,7 @@ public final class Watchmen {
         lost = gone.forGood() ? gone.why() : lost;
       }
       case GuardWord.Armed _, GuardWord.Refused _, GuardWord.Disarmed _, GuardWord.Entered _ -> {}
+      case GuardWord.SuspensionChanged _ -> {}
     }
   }
 

@@ -29,6 +29,9 @@ public sealed interface GuardWord {
   /** Where the guards are with an epoch that they end. */
   record Entered(GroupName group, Epoch epoch, GuardPhase phase) implements GuardWord {}
 
+  /** The state of the group's suspension has changed; {@link Guards#requestSuspension} reads it. */
+  record SuspensionChanged(GroupName group) implements GuardWord {}
+
   /** For the log. */
   record Said(int guard, String text) implements GuardWord {}
 

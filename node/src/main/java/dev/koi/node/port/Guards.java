@@ -2,6 +2,7 @@ package dev.koi.node.port;
 
 import dev.koi.core.guard.GuardPhase;
 import dev.koi.core.lease.Safeguards;
+import dev.koi.core.lease.Suspension;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.lease.Watchdog;
 import dev.koi.core.name.Epoch;
@@ -39,6 +40,15 @@ public interface Guards {
 
   /** A nonce was answered: t0 moves forward. Nothing if this epoch is not the group's armed one. */
   void renewed(GroupName group, Epoch epoch, Moment answered);
+
+  /**
+   * Changes the cell as {@link Suspension#requested} says, in one step, and returns the result. That is
+   * {@link Suspension#NONE} if the epoch is not armed, or these guards cannot suspend.
+   */
+  default Suspension requestSuspension(
+      GroupName group, Epoch epoch, Suspension.@Nullable Scope permit, boolean resume) {
+    return Suspension.NONE;
+  }
 
   /** It is demoted, or maintenance is on: each guard answers {@link GuardWord.Disarmed}. */
   void disarm(GroupName group, Epoch epoch);

@@ -74,6 +74,8 @@ public interface Scripts {
     BASE,
     /** What promote began in one epoch. */
     PROMOTED,
+    /** In place of the base tree, for services that a suspension does not freeze. */
+    SHARED,
     /** What takes down. */
     EMERGENCY
   }

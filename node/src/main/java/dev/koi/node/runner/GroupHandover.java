@@ -70,6 +70,7 @@ final class GroupHandover {
             : tenure.standing(now) == Tenure.Standing.MASTER && worker.holder().inherited() == null;
     boolean steady =
         keeps
+            && !worker.interruption().isUnderWay()
             && !worker.isWithdrawn()
             && tenure.marks().equals(tenure.durable())
             && guards.canHandOver(lease);

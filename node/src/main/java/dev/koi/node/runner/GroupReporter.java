@@ -118,6 +118,7 @@ final class GroupReporter {
     String exclusion = ties.exclusion(holds);
     selfReport.ties(exclusion == null ? fencing.access().exclusion() : exclusion, ties.problems());
     selfReport.level(orders == null ? 0 : orders.level());
+    selfReport.continuity(worker.interruption().continuity());
     selfReport.disk(fencing.access().problem());
     boolean complete = !rollout.isIncomplete() || holds;
     boolean willing =
@@ -149,6 +150,10 @@ final class GroupReporter {
     GroupWorker.Orders orders = worker.orders();
     RunnerLease lease = worker.lease();
     Tenure.Standing standing = worker.holder().tenure().standing(now);
+    if (worker.interruption().isUnderWay()
+        || worker.holder().isSuspended(guards.suspension(), now)) {
+      return new LeaseView(group.text(), null, group + " is suspended on this node", guarded);
+    }
     String reason;
     if (worker.isMaintained() || standing == Tenure.Standing.AT_REST) {
       reason = " is in maintenance";

@@ -526,6 +526,9 @@ public final class GroupSupervisor {
     Duration gap = now.heldSince(running);
     running = now;
     if (renewals.exceedsAnInterval(gap)) {
+      if (gap.compareTo(self.configuration().time().lease().budget().dividedBy(2)) > 0) {
+        watchmen.paused(now);
+      }
       renewals.holders().forEach(worker -> worker.paused(gap, now));
     }
   }
@@ -629,6 +632,7 @@ public final class GroupSupervisor {
       case GuardWord.Refused w -> deliver(workers.get(w.group()), tell);
       case GuardWord.Disarmed w -> deliver(workers.get(w.group()), tell);
       case GuardWord.Entered w -> deliver(workers.get(w.group()), tell);
+      case GuardWord.SuspensionChanged w -> deliver(workers.get(w.group()), tell);
       case GuardWord.Lost _ -> workers.values().forEach(worker -> deliver(worker, tell));
       case GuardWord.Hello _, GuardWord.Said _ -> {}
     }
@@ -693,9 +697,10 @@ public final class GroupSupervisor {
     List<GroupWorker> due = renewals.due(now, early ? now.plus(halfBeat) : now, leader);
     List<Peer> fresh = due.isEmpty() ? List.of() : heard.freshElectors(now, self.patience());
     for (GroupWorker worker : due) {
-      if (worker.hasLapsed(now)) {
+      boolean lapsed = worker.hasLapsed(now);
+      if (lapsed && !worker.services().goal().isSuspended()) {
         evaluate(worker, heard.electors(), now);
-      } else if (isSupported(worker.group())) {
+      } else if (isSupported(worker.group()) && (hearsLeader || !lapsed)) { // SAFETY S4
         worker.renew(ports.entropy().draw(), leader, fresh, now);
       } else {
         worker.renew(
@@ -738,7 +743,9 @@ public final class GroupSupervisor {
       remove(worker, now);
       return;
     }
-    addressObserver.accept(worker.group(), worker.trackedAddresses());
+    if (!worker.interruption().isUnderWay()) { // the connections of a suspended master are kept
+      addressObserver.accept(worker.group(), worker.trackedAddresses());
+    }
     noteStandby(worker.group(), worker.replica().standbyState(now));
     refreshReport(worker, now);
     deadlines.set(worker, worker.deadline(now));

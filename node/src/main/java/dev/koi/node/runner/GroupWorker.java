@@ -35,10 +35,12 @@ import dev.koi.core.runner.RunnerSettings;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.RunnerStep;
 import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.runner.SuspensionRules;
 import dev.koi.core.service.VipAddress;
 import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.tenure.HolderConditions;
 import dev.koi.core.tenure.HolderConditions.Disk;
+import dev.koi.core.tenure.Interruption;
 import dev.koi.core.tenure.LeaseHolder;
 import dev.koi.core.tenure.Tenure;
 import dev.koi.core.time.Moment;
@@ -97,6 +99,7 @@ final class GroupWorker implements WorkerState {
   private final RolloutSteps rollout;
   private final GroupHandover handover;
   private final GroupReporter reporter;
+  private final GroupSuspension suspension;
 
   private GroupAssignment assignment;
   private GroupRunner runner;
@@ -189,7 +192,9 @@ final class GroupWorker implements WorkerState {
             () -> orders == null ? 0 : orders.level(),
             this::leaseWaitMillis,
             this::peerVariables,
-            this::distantVariables);
+            this::distantVariables,
+            this::baseTree);
+    this.suspension = new GroupSuspension(self, this, guards);
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
     this.replication =
@@ -474,14 +479,17 @@ final class GroupWorker implements WorkerState {
   @SuppressWarnings("ReferenceEquality")
   boolean answered(Lease lease, Moment now) {
     RunnerLease before = holder.lease();
-    LeaseHolder next = holder.answered(lease, now);
+    LeaseHolder next = holder.answered(lease, lease.pinned() && suspension.mayDisarm(now), now);
     RunnerLease after = next.lease();
     if (next == holder || before == null || after == null) {
       return false;
     }
     holder = next;
     guards.renewed(after);
-    return !settled || lease.contested() || after.arming() != before.arming();
+    return !settled
+        || lease.contested()
+        || (lease.pinned() && !after.isDisarmed())
+        || after.arming() != before.arming();
   }
 
   void revoked(Revoked word) {
@@ -580,7 +588,9 @@ final class GroupWorker implements WorkerState {
   void guardSaid(GuardWord word, Moment now) {
     Boolean confirmed = guards.word(word, now);
     if (confirmed != null) {
-      feed(new RunnerInput.TakenDown(confirmed), now);
+      suspension.update(now);
+      boolean spared = confirmed && guards.hasEndedSuspension();
+      feed(spared ? new RunnerInput.SuspensionEnded() : new RunnerInput.TakenDown(confirmed), now);
     }
   }
 
@@ -620,6 +630,7 @@ final class GroupWorker implements WorkerState {
     if (!services.found() && (assignment.source() == null || (unneeded && shelf.isMissing()))) {
       found(List.of(), now);
     }
+    suspension.update(now);
     HolderConditions at = conditions(now);
     boolean changed = true;
     for (int i = 0; changed && i < MAX_ITERATIONS; i++) {
@@ -657,6 +668,9 @@ final class GroupWorker implements WorkerState {
             || fencing.mustLeave())) {
       keep(holder.resign());
     }
+    if (lease != null && interruption().isExhausted(lease.timing())) {
+      keep(holder.abandon());
+    }
     keep(holder.tick(at, now));
     earlier.look(services, maintained);
     boolean inhabited = guards.isInhabited(holder.tenure(), services);
@@ -668,6 +682,7 @@ final class GroupWorker implements WorkerState {
     if (!holder.goal(at, now).equals(services.goal()) || (wake != null && !now.isBefore(wake))) {
       feed(new RunnerInput.Tick(), now);
     }
+    suspension.update(now);
     guards.step(holder.tenure(), services, runner, now);
     at = conditions(now);
     keep(holder.release(at, now));
@@ -724,7 +739,10 @@ final class GroupWorker implements WorkerState {
                 || (services.isMaster()
                     && services.goal() instanceof Goal.Master goal
                     && goal.mayBegin());
-    return steady && !at.services().unconfirmed() && guards.isSteady(resting, now);
+    return steady
+        && interruption().equals(Interruption.NONE)
+        && !at.services().unconfirmed()
+        && guards.isSteady(resting, now);
   }
 
   /** When it must be evaluated at the latest, apart from polling; null: only on an event. */
@@ -806,8 +824,10 @@ final class GroupWorker implements WorkerState {
   }
 
   private void step(RunnerInput input, Moment now) {
+    suspension.update(now);
     RunnerStep step = runner.step(services, input, holder.goal(conditions(now), now), held, now);
     services = step.state();
+    suspension.update(now);
     watchers.update(services, this::watcherPlace, now);
     for (RunnerReason reason : step.reasons()) {
       if (!rollout.causes(reason)) {
@@ -823,11 +843,29 @@ final class GroupWorker implements WorkerState {
   /** Watchers run in the base tree, as status does. */
   @Override
   public Scripts.@Nullable Place watcherPlace() {
+    return placeIn(Scripts.Tree.BASE);
+  }
+
+  @Override
+  public Scripts.@Nullable Place place(ServiceName service) {
+    return placeIn(baseTree(service));
+  }
+
+  private Scripts.Tree baseTree(ServiceName service) {
+    return suspension.isAvailable() && SuspensionRules.isUnaffected(services, service)
+        ? Scripts.Tree.SHARED
+        : Scripts.Tree.BASE;
+  }
+
+  @Override
+  public Interruption interruption() {
+    return suspension.interruption();
+  }
+
+  private Scripts.@Nullable Place placeIn(Scripts.Tree tree) {
     RunnerLease lease = holder.lease();
     Epoch epoch = lease == null ? holder.tenure().marks().dead().next() : lease.epoch();
-    return hasGuards
-        ? new Scripts.Place(group, Scripts.Tree.BASE, epoch.max(guards.ended().next()))
-        : null;
+    return hasGuards ? new Scripts.Place(group, tree, epoch.max(guards.ended().next())) : null;
   }
 
   @SuppressWarnings("ReferenceEquality")

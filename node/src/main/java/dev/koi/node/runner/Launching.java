@@ -38,7 +38,8 @@ record Launching(
     IntSupplier featureLevel,
     LongSupplier leaseWaitMillis,
     BiFunction<ServiceName, Moment, Map<String, String>> peers,
-    Function<Moment, Map<String, String>> distant) {
+    Function<Moment, Map<String, String>> distant,
+    Function<ServiceName, Scripts.Tree> baseTree) {
 
   /** With {@code fence}, a package's promote calls the script's {@code fence} before its {@code start}. */
   void act(
@@ -61,7 +62,7 @@ record Launching(
       long id, ServiceSpec service, ReplicaAction action, Map<String, String> environment, Tenure tenure) {
     List<String> command = service.asUser(List.of(service.folder() + "/" + action.word()));
     String label = action == ReplicaAction.POSITION ? Scripts.UNLOGGED : service.name() + " " + action.word();
-    Scripts.Place place = place(Action.STATUS, tenure); // the base tree
+    Scripts.Place place = place(service.name(), Action.STATUS, tenure); // the base tree
     scripts.launch(new Scripts.Launch(id, command, service.folder(), environment, label, place));
   }
 
@@ -107,13 +108,13 @@ record Launching(
     if (l.action() != Action.STATUS) {
       runs.began(group, l.id(), l.service(), l.action().word(), now);
     }
-    Scripts.Place place = place(l.action(), tenure);
+    Scripts.Place place = place(l.service(), l.action(), tenure);
     boolean takesDown = confirms || l.action() == Action.DEMOTE || l.action() == Action.STOP;
     scripts.launch(new Scripts.Launch(l.id(), l.command(), l.folder(), environment, label, place, takesDown));
   }
 
   /** In which tree a script runs; null: in none. */
-  private Scripts.@Nullable Place place(Action action, Tenure tenure) {
+  private Scripts.@Nullable Place place(ServiceName service, Action action, Tenure tenure) {
     if (!guarded) {
       return null;
     }
@@ -121,6 +122,6 @@ record Launching(
     Epoch held = lease == null ? tenure.marks().dead().next() : lease.epoch();
     return action == Action.PROMOTE
         ? new Scripts.Place(group, Scripts.Tree.PROMOTED, held)
-        : new Scripts.Place(group, Scripts.Tree.BASE, held.max(guards.ended().next()));
+        : new Scripts.Place(group, baseTree.apply(service), held.max(guards.ended().next()));
   }
 }

@@ -172,7 +172,8 @@ final class RolloutSteps {
     variables.put("KOI_EPOCH", (lease == null ? Epoch.NONE : lease.epoch()).toString());
     variables.put("KOI_MASTER", master == null ? "" : master.text());
     var context =
-        new StepScripts.Context(worker.settings(), variables, worker.watcherPlace(), ++launches);
+        new StepScripts.Context(
+            worker.settings(), variables, worker.place(service.name()), ++launches);
     step.scripts().launch(service, script, context, now);
   }
 }

@@ -44,6 +44,7 @@ final class SelfReport {
   private @Nullable GroupReport latest;
   private List<ServiceProblem> folderProblems = List.of();
   private int level;
+  private Held.Continuity continuity = Held.Continuity.STEADY;
   private Duration prepareTimeout = Duration.ZERO;
   private @Nullable ServiceProblem conflict;
   private @Nullable ServiceProblem disk;
@@ -68,6 +69,10 @@ final class SelfReport {
   void prepareTimeout(Duration longest) {
     prepareTimeout = longest;
     basis = null;
+  }
+
+  void continuity(Held.Continuity next) {
+    continuity = next;
   }
 
   void level(int featureLevel) {
@@ -246,7 +251,7 @@ final class SelfReport {
         List.of());
   }
 
-  private static @Nullable Held held(RunnerState services, Tenure tenure) {
+  private @Nullable Held held(RunnerState services, Tenure tenure) {
     RunnerLease lease = tenure.lease();
     if (lease == null) {
       return null;
@@ -261,6 +266,6 @@ final class SelfReport {
     } else {
       phase = services.anythingPromoted() ? Held.Phase.PROMOTING : Held.Phase.GRANTED;
     }
-    return new Held(lease.epoch(), lease.timing(), phase);
+    return new Held(lease.epoch(), lease.timing(), phase, continuity);
   }
 }

@@ -3,12 +3,14 @@ package dev.koi.node.runner;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.runner.RunnerSettings;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.runner.TrackedAddresses;
 import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.tenure.HolderConditions;
+import dev.koi.core.tenure.Interruption;
 import dev.koi.core.tenure.LeaseHolder;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Scripts;
@@ -54,9 +56,14 @@ interface WorkerState {
   /** Whether the group is not to run here, and nothing of it is left. */
   boolean isAbsent();
 
+  Interruption interruption();
+
+  /** Where the scripts of a roll-out run for this service; null without guards. */
+  Scripts.@Nullable Place place(ServiceName service);
+
   HolderConditions conditions(Moment now);
 
-  /** Where watchers and the scripts of a roll-out run; null without guards. */
+  /** Where watchers run; null without guards. */
   Scripts.@Nullable Place watcherPlace();
 
   default @Nullable RunnerLease lease() {

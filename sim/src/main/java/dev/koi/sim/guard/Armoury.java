@@ -246,7 +246,7 @@ final class Armoury implements Guards {
           disarmed(sentry, slot, disarmed);
         }
       }
-      case GuardWord.Entered _ -> tellPhases();
+      case GuardWord.Entered _, GuardWord.SuspensionChanged _ -> tellPhases();
       case GuardWord.Said _, GuardWord.Lost _ -> say(word);
     }
   }

@@ -227,6 +227,7 @@ final class SimulatedGuardPlayer {
           case GuardWord.Armed armed -> "arms " + armed.epoch();
           case GuardWord.Disarmed disarmed -> "disarms " + disarmed.epoch();
           case GuardWord.Refused refused -> "refuses " + refused.epoch() + ": " + refused.why();
+          case GuardWord.SuspensionChanged _ -> throw new AssertionError("no transcript suspends");
           case GuardWord.Entered entered ->
               "enters " + entered.phase().name().toLowerCase(Locale.ROOT);
           case GuardWord.Hello _, GuardWord.Said _, GuardWord.Lost _ -> "says " + word;

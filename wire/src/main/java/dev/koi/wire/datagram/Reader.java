@@ -301,8 +301,10 @@ final class Reader {
   }
 
   private static Held held(Proto.Held p) {
+    Held.Continuity serving = p.getResumed() ? Held.Continuity.RESUMED : Held.Continuity.STEADY;
     return new Held(
-        new Epoch(p.getEpoch()), Fields.timing(p.getTiming()), Words.phase(p.getPhase()));
+        new Epoch(p.getEpoch()), Fields.timing(p.getTiming()), Words.phase(p.getPhase()),
+        p.getSuspended() ? Held.Continuity.SUSPENDED : serving);
   }
 
   private static ServiceReport service(Proto.ServiceReport p) {

@@ -353,6 +353,8 @@ final class Writer {
         .setEpoch(held.epoch().number())
         .setTiming(Fields.timing(held.timing()))
         .setPhase(Words.phase(held.phase()))
+        .setSuspended(held.continuity() == Held.Continuity.SUSPENDED)
+        .setResumed(held.continuity() == Held.Continuity.RESUMED)
         .build();
   }
 

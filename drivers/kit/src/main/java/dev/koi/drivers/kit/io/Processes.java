@@ -3,8 +3,10 @@ package dev.koi.drivers.kit.io;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.koi.drivers.kit.contract.Invocation;
+import dev.koi.drivers.kit.contract.Output;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.policy.MachineMemory;
+import dev.koi.drivers.kit.policy.ProcessTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,6 +59,15 @@ public final class Processes {
         && Disk.linkTarget(running)
             .filter(file -> file.toString().endsWith(" (deleted)"))
             .isPresent();
+  }
+
+  /** Tells the daemon if a suspension would freeze this server, as when koi has started it. */
+  public static void reportFreezable(Invocation call, Output out, long server) {
+    if (call.featureLevel() >= 6
+        && ProcessTrees.isFrozenWith(
+            Disk.read(Path.of("/proc/self/cgroup")), read(server, "cgroup"))) {
+      out.line("KOI_FREEZABLE");
+    }
   }
 
   public static long cpuMillis(long pid) {

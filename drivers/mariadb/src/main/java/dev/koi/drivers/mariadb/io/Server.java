@@ -33,6 +33,14 @@ public record Server(Instance db) {
     return Text.isNumber(pid) && Processes.runsReplaced(Long.parseLong(pid), db.program());
   }
 
+  /** See {@link Processes#reportFreezable}. */
+  public void reportFreezable() {
+    String pid = db.read(Marker.PID);
+    if (Text.isNumber(pid) && isServer(Long.parseLong(pid))) {
+      Processes.reportFreezable(db.call(), db.out(), Long.parseLong(pid));
+    }
+  }
+
   public boolean isPrimary() {
     return db.has(Marker.KOI_PRIMARY) && isReady();
   }

@@ -38,6 +38,7 @@ public final class Status {
       db.out().line("KOI_BACKUP none");
     }
     StatusAnswer answer = answer(db);
+    new Server(db).reportFreezable();
     db.out().report(answer.text());
     return answer.code();
   }

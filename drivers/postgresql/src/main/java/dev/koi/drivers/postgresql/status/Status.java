@@ -6,6 +6,7 @@ import dev.koi.drivers.kit.contract.StatusAnswer;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Conditions;
 import dev.koi.drivers.kit.io.DiskGauge;
+import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Postmaster;
 import dev.koi.drivers.postgresql.facts.ServerFacts;
@@ -67,8 +68,10 @@ public final class Status {
     if (!server.isReady()) {
       monitor.reset(); // its session would hold up a smart shutdown
     }
-    StatusAnswer answer = server.running().map(this::ofRunning).orElseGet(this::ofStopped);
+    Optional<Postmaster> running = server.running();
+    StatusAnswer answer = running.map(this::ofRunning).orElseGet(this::ofStopped);
     beside(new FormerDirectories(pg)::report);
+    running.ifPresent(each -> Processes.reportFreezable(pg.call(), pg.out(), each.pid()));
     pg.out().report(answer.text());
     return answer.code();
   }

@@ -1,0 +1,70 @@
+package dev.koi.core.tenure;
+
+import dev.koi.core.lease.Timing;
+import dev.koi.core.message.Held;
+import dev.koi.core.time.Moment;
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a holder remembers of its suspensions (SAFETY S4, S7).
+ *
+ * @param since when the lease of the present one was last answered; null while the group serves
+ * @param reportedUntil how long the standbys may take to reconnect after the last one
+ * @param unanswered how long the holder has heard a leader and could not resume
+ * @param waited the last moment at which that was so; null if it is not now
+ */
+public record Interruption(
+    @Nullable Moment since,
+    @Nullable Moment reportedUntil,
+    Duration unanswered,
+    @Nullable Moment waited) {
+
+  public static final Interruption NONE = new Interruption(null, null, Duration.ZERO, null);
+
+  private static final Duration RECONNECTION = Duration.ofSeconds(2);
+
+  /**
+   * The group is suspended.
+   *
+   * @param waits whether a leader is heard, and has not allowed the resumption
+   */
+  public Interruption suspended(Moment answered, boolean waits, Timing timing, Moment now) {
+    Duration step = waited == null || !waits ? Duration.ZERO : now.since(waited);
+    // A pause of the daemon is no time in which it has asked.
+    Duration asked = step.compareTo(timing.renew()) < 0 ? step : timing.renew();
+    return new Interruption(
+        since == null ? answered : since,
+        reportedUntil,
+        unanswered.plus(asked),
+        waits ? now : null);
+  }
+
+  /** The group runs, and has its addresses. */
+  public Interruption serving(Moment now) {
+    if (since != null) {
+      Moment until = now.plus(now.since(since)).plus(RECONNECTION);
+      return new Interruption(
+          null, reportedUntil == null ? until : until.max(reportedUntil), unanswered, null);
+    }
+    return reportedUntil != null && now.isBefore(reportedUntil) ? this : NONE;
+  }
+
+  /** Whether the group is suspended, or still lacks its addresses. */
+  public boolean isUnderWay() {
+    return since != null;
+  }
+
+  /** Whether further renewals would only keep the leader from replacing this master. */
+  public boolean isExhausted(Timing timing) {
+    return waited != null && unanswered.compareTo(timing.electorWait()) > 0;
+  }
+
+  /** What the electors are told. */
+  public Held.Continuity continuity() {
+    if (since != null) {
+      return Held.Continuity.SUSPENDED;
+    }
+    return reportedUntil == null ? Held.Continuity.STEADY : Held.Continuity.RESUMED;
+  }
+}

@@ -1,0 +1,109 @@
+#define _GNU_SOURCE
+#include "freezer.h"
+
+#include <fcntl.h>
+#include <linux/sched.h>
+#include <sched.h>
+#include <signal.h>
+#include <stdatomic.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/syscall.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "../common/frames.h"
+#include "../common/suspension_word.h"
+#include "../common/trees.h"
+#include "armed.h"
+
+static const char *path_in(const struct watch *w, enum tree tree, const char *file) {
+  struct seat seat = seat_of(w, tree);
+  return tree_path(seat.cell, tree_name(&seat), file);
+}
+
+/* A missing tree is made, so that a launch that is under way finds it frozen. */
+static void write_in(const struct watch *w, enum tree tree, const char *file, const char *text) {
+  struct seat seat = seat_of(w, tree);
+  make_tree(&seat);
+  if (!write_text(path_in(w, tree, file), text)) _exit(FREEZER_NO_CGROUP);
+}
+
+static bool is_frozen(const struct watch *w, enum tree tree) {
+  char events[256];
+  read_text(path_in(w, tree, "cgroup.events"), events, sizeof events);
+  return strstr(events, "frozen 1") != NULL;
+}
+
+/* A process that waits for a disk is frozen only afterwards. The guards end this wait at their deadline. */
+static void await_frozen(const struct watch *w, enum tree tree) {
+  while (!is_frozen(w, tree)) nanosleep(&(struct timespec){0, MILLI}, NULL);
+}
+
+static void remove_leftovers(const struct watch *w) {
+  static struct order order;
+  EACH_JOB(j, w) {
+    if (j->command[LEFTOVER] == NULL) continue;
+    bool parsed = parse((char *) j->command[LEFTOVER] + COMMAND, j->size[LEFTOVER] - COMMAND, &order);
+    pid_t pid = parsed ? fork() : -1;
+    if (pid == 0) become(&order, null_device, &(struct seat){0}, &(struct failure){0});
+    int status;
+    if (pid < 0 || waitpid(pid, &status, 0) != pid || status != 0) _exit(FREEZER_ADDRESS_LEFT);
+  }
+}
+
+static void complete_suspension(const struct watch *w, enum suspension_scope scope) {
+  if (!is_frozen(w, PROMOTED)) {
+    remove_leftovers(w);
+    await_frozen(w, PROMOTED); /* until then a promote may add an address */
+  }
+  remove_leftovers(w);
+  if (scope >= BASE_TREE) await_frozen(w, BASE);
+  if (scope != DECLARED_TREES) return;
+  proc.file = open("/proc", O_RDONLY | O_DIRECTORY | O_CLOEXEC); /* the guard's has a shared position */
+  if (proc.file < 0 || escaped(false)) _exit(FREEZER_ESCAPED);
+}
+
+/* It has joined the tree FREEZER, so whoever changes the state after this check kills it before acting. */
+static void act(const struct watch *w, uint64_t suspension) {
+  struct cell *c = cell_of(w);
+  bool thaws = state_in(suspension) == RESUMING;
+  atomic_thread_fence(memory_order_seq_cst);
+  if (c->epoch != w->epoch || c->phase != ARMED || !is_same_state(c->suspension, suspension)) return;
+  if (thaws && lease_age(c) >= w->soft) return;
+  write_in(w, PROMOTED, "cgroup.freeze", thaws ? "0" : "1");
+  if (scope_in(suspension) >= BASE_TREE) write_in(w, BASE, "cgroup.freeze", thaws ? "0" : "1");
+  if (!thaws) complete_suspension(w, scope_in(suspension));
+  for (uint64_t seen; is_same_state(seen = c->suspension, suspension);) {
+    change_state(c, seen, thaws ? RUNNING : SUSPENDED);
+  }
+}
+
+/* Moving a process to a cgroup waits for RCU, which can take longer than a short lease allows. */
+static pid_t fork_in_tree(const struct watch *w) {
+  struct seat seat = seat_of(w, FREEZER);
+  make_tree(&seat);
+  int tree = open(path_in(w, FREEZER, ""), O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+  if (tree < 0) return -1;
+  struct clone_args arguments = {.flags = CLONE_INTO_CGROUP, .exit_signal = SIGCHLD, .cgroup = (__u64) tree};
+  pid_t pid = (pid_t) syscall(SYS_clone3, &arguments, sizeof arguments);
+  close(tree);
+  return pid;
+}
+
+pid_t start_freezer(const struct watch *w, uint64_t suspension) {
+  pid_t guard = getpid(), pid = fork_in_tree(w);
+  bool joined = pid >= 0;
+  if (!joined) pid = fork(); /* containers often forbid clone3 */
+  if (pid > 0 && sched_getscheduler(0) == (SCHED_RR | SCHED_RESET_ON_FORK)) {
+    sched_setscheduler(pid, SCHED_RR, &(struct sched_param){9});
+  }
+  if (pid != 0) return pid;
+  during_work = NULL;
+  /* It has the guard's pipes, whose end tells the daemon that the guard is gone. */
+  if (prctl(PR_SET_PDEATHSIG, SIGKILL) != 0 || getppid() != guard) _exit(FREEZER_DONE);
+  if (!joined) write_in(w, FREEZER, "cgroup.procs", "0");
+  act(w, suspension);
+  _exit(FREEZER_DONE);
+}

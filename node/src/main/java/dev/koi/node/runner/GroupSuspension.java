@@ -1,0 +1,92 @@
+package dev.koi.node.runner;
+
+import dev.koi.config.Configuration;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.lease.GroupClass;
+import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.lease.Suspension;
+import dev.koi.core.runner.RunnerState;
+import dev.koi.core.runner.SuspensionRules;
+import dev.koi.core.tenure.Interruption;
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Self;
+import dev.koi.node.guarding.GuardSide;
+import org.jspecify.annotations.Nullable;
+
+/** Gives the guards the permit to suspend one group, and has them resume it (SAFETY S1, S4). */
+final class GroupSuspension {
+
+  private final Self self;
+  private final WorkerState worker;
+  private final GuardSide guards;
+
+  private Interruption interruption = Interruption.NONE;
+  private @Nullable RunnerState judged;
+  private Suspension.@Nullable Scope scope;
+
+  GroupSuspension(Self self, WorkerState worker, GuardSide guards) {
+    this.self = self;
+    this.worker = worker;
+    this.guards = guards;
+  }
+
+  Interruption interruption() {
+    return interruption;
+  }
+
+  /** Whether the cluster and this machine allow suspensions at all. */
+  boolean isAvailable() {
+    GroupWorker.Orders orders = worker.orders();
+    Configuration.Cluster cluster = self.configuration().cluster();
+    return orders != null
+        && orders.level() >= FeatureLevel.SUSPENSION
+        && cluster.allowsSuspension()
+        && guards.hasCgroups();
+  }
+
+  /** Brings the cell in line with the lease and the services. Call it before any launch. */
+  void update(Moment now) {
+    RunnerLease lease = worker.lease();
+    guards.requestSuspension(lease, lease == null ? null : permit(lease), now);
+    Moment answered = lease == null ? null : lease.answered();
+    if (lease == null || answered == null) {
+      interruption = Interruption.NONE;
+    } else if (worker.holder().isSuspended(guards.suspension(), now)) {
+      boolean waits = worker.hearsLeader() && !lease.mayBegin(now);
+      interruption = interruption.suspended(answered, waits, lease.timing(), now);
+    } else if (!interruption.isUnderWay() || isRestored()) {
+      interruption = interruption.serving(now);
+    }
+  }
+
+  private boolean isRestored() {
+    return !worker.services().goal().isSuspended() && SuspensionRules.isRestored(worker.services());
+  }
+
+  /**
+   * Withdraws the permit for a maintenance. Returns false while the group must be restored first.
+   */
+  boolean mayDisarm(Moment now) {
+    if (interruption.isUnderWay()) {
+      return false;
+    }
+    guards.requestSuspension(worker.lease(), null, now);
+    return !guards.suspension().isActive();
+  }
+
+  @SuppressWarnings("ReferenceEquality") // an unchanged state is the same object
+  private Suspension.@Nullable Scope permit(RunnerLease lease) {
+    boolean kept = worker.givingUp() == null && !lease.isDisarmed();
+    boolean plain =
+        lease.timing().kind() == GroupClass.GRACEFUL
+            && worker.assignment().guarded().leftovers().isEmpty();
+    if (!kept || !plain || !isAvailable()) {
+      return null;
+    }
+    if (judged != worker.services()) {
+      judged = worker.services();
+      scope = SuspensionRules.scope(judged);
+    }
+    return scope;
+  }
+}
