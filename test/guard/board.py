@@ -9,11 +9,11 @@ WORDS = {"daemon": 8, "k": 16, "end": 24, "handover": 32, "feed": 40, "timeout":
          "beat1": 104, "late1": 112, "slow": 144}
 CELL_WORDS = {name: 8 * i for i, name in enumerate(
     ("epoch", "t0_boot", "t0_raw", "soft", "hard", "cut", "w", "class", "retry", "latch", "phase", "owner",
-     "armed0", "armed1", "left", "left_armed"))}
+     "armed0", "armed1", "left", "left_armed"))} | {"suspension": 248}
 SIZE = 4096 + 256 * 256
 MILLI = 1_000_000
 ARMED, ORDERLY, CUTTING, CONFIRMED, UNCONFIRMED = range(1, 6)
-BASE, PROMOTED, EMERGENCY = range(3)
+BASE, PROMOTED, EMERGENCY, SHARED = range(4)
 ANY = 0xffffffff
 
 

@@ -1,0 +1,28 @@
+"""A suspended Redis keeps its connections and its replica."""
+
+import shutil
+import unittest
+
+from redis_cluster import KIND, RedisSite
+from suspension_scenarios import TIMES, SuspensionScenarios
+
+from harness.case import ClusterCase, lacking
+
+
+class SuspensionTest(SuspensionScenarios, ClusterCase):
+    @classmethod
+    def setUpClass(cls):
+        if reason := lacking() if shutil.which(f"{KIND}-server") else f"missing: {KIND}-server":
+            raise unittest.SkipTest(reason)
+        cls.site = RedisSite(cls.names, ("c",))
+        cls.addClassCleanup(cls.site.remove)
+
+    def install(self):
+        self.site.install(TIMES, services=False)
+        file = self.site.folder / "cluster.conf"
+        file.write_text(self.site.definition())
+        self.site.execute("a", "koi", "status", "--wait", "90s")
+        self.site.execute("a", "koi", "apply", str(file), "--yes")
+
+    def use_connection(self):
+        self.connection.call("PING")

@@ -1,0 +1,121 @@
+"""The guards freeze a group whose lease has lapsed, and then thaw or kill it (SAFETY S2 to S5)."""
+
+import signal
+import subprocess
+from pathlib import Path
+
+from board import ARMED, BASE, MILLI, PROMOTED, SHARED, boot, epoch_body, frame
+from case import EPOCH, FAR, GROUP, Armed, lives
+
+RUNNING, SUSPENDING, SUSPENDED, RESUMING = range(4)
+EPOCH_TREE, BASE_TREE, DECLARED_TREES = 4, 8, 12
+PERMIT, ONE_CHANGE = 16, 256
+SOFT = 3000 * MILLI
+# It appends to a file of its own for as long as it runs.
+WRITER = "while :; do echo >>ticks-$$; sleep 0.05; done"
+
+
+class SuspensionTest(Armed):
+    def setUp(self):
+        super().setUp()
+        if self.board.get("mode") != 1:
+            self.skipTest("no cgroup v2")
+        self.tolerate_late_guards()
+
+    def promote(self, scope=BASE_TREE, removal="exit 0", hard=FAR, cut=2 * FAR):
+        self.arm(
+            *self.service(), self.order("L", "remove", removal, service=1), soft=SOFT, hard=hard, cut=cut
+        )
+        self.base, self.promoted, self.shared = (
+            self.running(tree + 1, tree, EPOCH, WRITER) for tree in (BASE, PROMOTED, SHARED)
+        )
+        self.assert_run(self.base, self.promoted)
+        self.cell.set("suspension", scope | PERMIT if scope else 0)
+
+    def ticks(self, *pids):
+        files = [self.folder / f"ticks-{pid}" for pid in pids]
+        return [file.stat().st_size if file.exists() else 0 for file in files]
+
+    def assert_run(self, *pids):
+        for pid, before in zip(pids, self.ticks(*pids), strict=True):
+            self.eventually(lambda p=pid, b=before: self.ticks(p)[0] > b + 2, f"{pid} runs")
+
+    def await_state(self, state):
+        self.eventually(lambda: self.cell.get("suspension") % 4 == state, f"the state is {state}")
+        return self.ticks(self.base, self.promoted)
+
+    def ask_to_resume(self):
+        self.cell.set("suspension", self.cell.get("suspension") // 4 * 4 + ONE_CHANGE + RESUMING)
+
+    def assert_killed_while_frozen(self, ticks):
+        self.confirmed()
+        self.assertEqual(ticks, self.ticks(self.base, self.promoted))
+        self.assertEqual([False, False, True], list(map(lives, (self.base, self.promoted, self.shared))))
+        self.assertNotIn(b"unconfirmed", self.received())
+
+    def test_it_resumes_only_under_a_live_lease(self):
+        self.promote()
+        ticks = self.await_state(SUSPENDED)
+        self.ask_to_resume()
+        self.await_state(SUSPENDED)
+        self.cell.renew()
+        self.assert_run(self.shared)
+        self.assertEqual(ticks, self.ticks(self.base, self.promoted))
+        self.cell.renew()
+        self.cell.set("suspension", self.cell.get("suspension") - PERMIT)
+        self.ask_to_resume()
+        self.assert_run(self.base, self.promoted)
+        self.assertEqual({"remove"}, {name for name in self.names() if not name.startswith("run-")})
+
+    def test_a_revoked_group_is_killed_without_running_and_can_start_again(self):
+        self.promote()
+        ticks = self.await_state(SUSPENDED)
+        self.send("guard0", frame("C", 1, epoch_body(EPOCH)))
+        self.assert_killed_while_frozen(ticks)
+        self.assert_run(self.running(9, BASE, EPOCH + 1, WRITER))
+
+    def test_guards_that_stood_still_beyond_the_lease_suspend_and_end_it_with_their_daemon(self):
+        self.promote(hard=2 * SOFT, cut=3 * SOFT)
+        self.board.set("k", 1000 * MILLI)
+        renewed = self.cell.renew()
+        for guard in ("guard0", "guard1"):
+            self.signal(guard, signal.SIGSTOP)
+        self.eventually(lambda: boot() > renewed + 3.1 * SOFT, "Lcut has passed")
+        for guard in ("guard0", "guard1"):
+            self.signal(guard, signal.SIGCONT)
+        ticks = self.await_state(SUSPENDED)
+        self.assertEqual(ARMED, self.cell.get("phase"))
+        self.daemon.kill()
+        self.assert_killed_while_frozen(ticks)
+
+    def test_a_group_of_addresses_keeps_its_base_tree(self):
+        self.promote(EPOCH_TREE)
+        self.await_state(SUSPENDED)
+        self.send("guard0", frame("C", 1, epoch_body(EPOCH)))
+        self.confirmed()
+        self.assert_run(self.base)
+        self.assertFalse(lives(self.promoted))
+
+    def test_a_child_that_stalled_before_its_thaw_is_dead_before_the_confirmation(self):
+        self.promote(EPOCH_TREE)
+        self.await_state(SUSPENDED)
+        child = self.enterContext(subprocess.Popen(["sleep", "1000"]))
+        self.addCleanup(child.kill)
+        Path(self.trees(), GROUP, "freezer/cgroup.procs").write_text(str(child.pid))
+        self.ask_to_resume()
+        self.await_state(SUSPENDED)
+        self.assertEqual(-signal.SIGKILL, child.wait(timeout=60))
+
+    def test_a_suspension_that_is_not_confirmed_by_lhard_is_a_cut(self):
+        self.promote(removal='[ -n "$KOI_CUT_MS" ] || exec sleep 1000', hard=2 * SOFT)
+        self.confirmed()
+        self.assertEqual(SUSPENDING, self.cell.get("suspension") % 4)
+        self.assertFalse(any(map(lives, (self.base, self.promoted, self.shared))))
+
+    def test_a_declared_service_that_has_left_its_tree_is_killed(self):
+        self.promote(scope=None)
+        away = self.trees().with_name(self.trees().name + "-guard")
+        (away / "cgroup.procs").write_text(str(self.base))
+        self.cell.set("suspension", DECLARED_TREES | PERMIT)
+        self.confirmed()
+        self.assertFalse(lives(self.base))
