@@ -88,10 +88,22 @@ public final class ReplicationWords {
         + " granted to "
         + reason.set().master()
         + ": "
-        + (reason.named() ? "it was named" : "ready, with the highest position")
+        + (reason.named() ? "it was named" : chosen(reason))
         + "; "
         + of(reason.answers())
         + (reason.lag() == null ? "" : ". " + loss(reason.lag()));
+  }
+
+  private static String chosen(ElectorReason.ReplicaGranted reason) {
+    for (Survey.Entry entry : reason.answers()) {
+      if (entry.condition() instanceof Condition.Usable usable
+          && usable.position().isAfter(reason.set().start())) {
+        return "ready; "
+            + entry.node()
+            + " has a higher position, but is not ready or is chosen last";
+      }
+    }
+    return "ready, with the highest position";
   }
 
   /** What an asynchronous failover has lost, as a sentence. */
