@@ -25,8 +25,8 @@ final class LongPauses {
     Duration late = own.budget().dividedBy(2);
     if (late.compareTo(Profile.LONG_PAUSE) < 0 && configuration.node().guards().on()) {
       lines.add(
-          ("warning: a node that was paused for more than %s hands over its groups, also those with"
-                  + " profile patient; to outlast %s, set that profile in section time")
+          ("warning: a node that is repeatedly paused for more than %s hands over its groups, also"
+               + " those with profile patient; to outlast %s, set that profile in section time")
               .formatted(Durations.text(late), pause));
     }
     Configuration.Device device = configuration.node().guards().device();

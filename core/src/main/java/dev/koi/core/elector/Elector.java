@@ -70,10 +70,10 @@ public final class Elector {
   private static final int RENEWS_TO_TAKE = 3;
 
   /**
-   * G6: guards tell their worst lateness of the last minute or two. Sooner after a grant it is what was known
-   * when the holder was chosen, and a group would go to and fro because of one bad moment on each node.
+   * G6: guards report a delay for two minutes at most. A holder that reports lateness for longer than this
+   * was therefore late in three separate minutes.
    */
-  private static final Duration LATENESS_SPEAKS = Duration.ofMinutes(2);
+  private static final Duration LATENESS_SPEAKS = Duration.ofSeconds(250);
 
   private final Situation at;
   private final Ground ground;
@@ -553,9 +553,10 @@ public final class Elector {
     }
     GroupSpec spec = at.agreed().spec().group(name);
     Duration delay = spec == null ? null : spec.failback();
-    if (holder.guards().late()) {
-      if (at.now().since(desk.applied()).compareTo(LATENESS_SPEAKS) <= 0) {
-        recheckAt(desk.applied().plus(LATENESS_SPEAKS));
+    if (holder.lateSince() != null) {
+      Moment lateSince = holder.lateSince().max(desk.applied());
+      if (at.now().since(lateSince).compareTo(LATENESS_SPEAKS) <= 0) {
+        recheckAt(lateSince.plus(LATENESS_SPEAKS));
       } else if (candidates().isBetterElsewhere(holder.id(), name)) {
         if (isPrepared(name, holder.id(), placement.successors(name), true)) {
           changes.add(new Change.Recalled(name, group.epoch(), Recall.MOVE));

@@ -140,7 +140,9 @@ public final class Heard {
     Moment first = before == null ? now : before.firstHeardAt();
     Tempo tempo = Tempo.begin(now, heartbeat.card().uptime());
     return with(
-        new Peer(heartbeat, now, report, now, tempo, first, before == null ? null : before.otherRunAt()));
+        new Peer(
+            heartbeat, now, report, now, tempo, first, before == null ? null : before.otherRunAt(),
+            Peer.lateSince(before, report, now)));
   }
 
   /** Another run of the node than the one that is known here was alive at that moment. */

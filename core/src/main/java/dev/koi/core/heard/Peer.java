@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param tempo how fast its clock runs
  * @param firstHeardAt when the first heartbeat of this run arrived
  * @param otherRunAt when another run of the node was last known to live beside this one; null if none was
+ * @param lateSince since when all its reports have said that its guards are late; null if the last has not
  */
 public record Peer(
     Heartbeat heartbeat,
@@ -32,7 +33,8 @@ public record Peer(
     @Nullable Moment reportedAt,
     Tempo tempo,
     Moment firstHeardAt,
-    @Nullable Moment otherRunAt) {
+    @Nullable Moment otherRunAt,
+    @Nullable Moment lateSince) {
 
   /** A run that is heard for the first time. */
   public Peer(
@@ -41,7 +43,7 @@ public record Peer(
       @Nullable Report report,
       @Nullable Moment reportedAt,
       Tempo tempo) {
-    this(heartbeat, heardAt, report, reportedAt, tempo, heardAt, null);
+    this(heartbeat, heardAt, report, reportedAt, tempo, heardAt, null, null);
   }
 
   /** A node that is heard for the first time. */
@@ -51,23 +53,32 @@ public record Peer(
 
   Peer heard(Heartbeat next, Moment now) {
     Tempo compared = tempo.heard(now, next.card().uptime());
-    return new Peer(next, now, report, reportedAt, compared, firstHeardAt, otherRunAt);
+    return new Peer(next, now, report, reportedAt, compared, firstHeardAt, otherRunAt, lateSince);
   }
 
   Peer reported(Report next, Moment now) {
-    return new Peer(heartbeat, heardAt, next, now, tempo, firstHeardAt, otherRunAt);
+    return new Peer(
+        heartbeat, heardAt, next, now, tempo, firstHeardAt, otherRunAt, lateSince(this, next, now));
+  }
+
+  static @Nullable Moment lateSince(@Nullable Peer before, @Nullable Report next, Moment now) {
+    if (next == null || !next.guards().late()) {
+      return null;
+    }
+    return before == null || before.lateSince == null ? now : before.lateSince;
   }
 
   Peer heardLast(Moment then) {
-    return new Peer(heartbeat, then, report, reportedAt, tempo, firstHeardAt, otherRunAt);
+    return new Peer(heartbeat, then, report, reportedAt, tempo, firstHeardAt, otherRunAt, lateSince);
   }
 
   Peer unmuted() {
-    return new Peer(heartbeat.unmuted(), heardAt, report, reportedAt, tempo, firstHeardAt, otherRunAt);
+    return new Peer(
+        heartbeat.unmuted(), heardAt, report, reportedAt, tempo, firstHeardAt, otherRunAt, lateSince);
   }
 
   Peer otherRunHeard(Moment at) {
-    return new Peer(heartbeat, heardAt, report, reportedAt, tempo, firstHeardAt, at);
+    return new Peer(heartbeat, heardAt, report, reportedAt, tempo, firstHeardAt, at, lateSince);
   }
 
   /** Whether another run of its node was heard beside this one within that time. */
