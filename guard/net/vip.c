@@ -389,10 +389,23 @@ static bool remember_links(struct vip *vip) {
   return true;
 }
 
+/* A master that can be suspended gives its link the time of its lease to come back. */
+static bool await_holdings(struct vip *vip, struct holdings *held) {
+  const char *millis = getenv("KOI_VIP_LINK_WAIT_MS");
+  uint64_t deadline = read_clock(CLOCK_MONOTONIC) + (millis == NULL ? 0 : strtoull(millis, NULL, 10)) * MILLI;
+  while (read_node(vip, true)) {
+    vip->last_link = (struct link){0};
+    if (find_holdings(vip, held)) return true;
+    if (read_clock(CLOCK_MONOTONIC) >= deadline) break;
+    nanosleep(&(struct timespec){.tv_nsec = RETRY_MS * MILLI}, NULL);
+  }
+  return false;
+}
+
 /* `needs_all`: a master that lacks something says STANDBY, so that it is promoted again. */
 static int state_of(struct vip *vip, bool needs_all) {
   struct holdings held;
-  if (!read_node(vip, true) || !find_holdings(vip, &held)) return FAILED;
+  if (!await_holdings(vip, &held)) return FAILED;
   report_overridden_routes(vip);
   bool recorded = check_recorded_links(vip) != LINKS_LOST;
   if (held.all && !recorded && remember_links(vip)) record_links(vip); /* an earlier release promoted it */

@@ -26,8 +26,11 @@ static const char *path_in(const struct watch *w, enum tree tree, const char *fi
 /* A missing tree is made, so that a launch that is under way finds it frozen. */
 static void write_in(const struct watch *w, enum tree tree, const char *file, const char *text) {
   struct seat seat = seat_of(w, tree);
-  make_tree(&seat);
-  if (!write_text(path_in(w, tree, file), text)) _exit(FREEZER_NO_CGROUP);
+  for (int tries = 0; tries < 10; tries++) { /* the other guard may remove an empty tree */
+    make_tree(&seat);
+    if (write_text(path_in(w, tree, file), text)) return;
+  }
+  _exit(FREEZER_NO_CGROUP);
 }
 
 static bool is_frozen(const struct watch *w, enum tree tree) {

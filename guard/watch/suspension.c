@@ -39,9 +39,10 @@ bool follow_suspension(struct watch *w, bool daemon_gone, bool *cut_due) {
   uint64_t seen = c->suspension;
   while (lapsed && c->phase == ARMED) {
     bool permitted = (seen & SUSPENSION_PERMIT) != 0 && board->mode == 1 && !daemon_gone;
-    if (state_in(seen) != RESUMING && (state_in(seen) != RUNNING || !permitted)) break;
+    if (state_in(seen) == RUNNING && !permitted) break;
     /* The daemon may have renewed and resumed since the loop read its clock. */
     if (lease_age(c) < w->soft) return *cut_due = ends, true;
+    if (state_in(seen) == SUSPENDING || state_in(seen) == SUSPENDED) break;
     if (change_state(c, seen, SUSPENDING)) wake_daemon(w);
     seen = c->suspension;
   }

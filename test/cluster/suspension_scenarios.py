@@ -3,7 +3,9 @@
 import os
 import signal
 import time
+import unittest
 
+from chaos import cgroups
 from harness.case import LONG_LEASE
 
 # W is 10 s, so a lapse after 2 s leaves a busy machine time to resume.
@@ -21,6 +23,11 @@ class SuspensionScenarios:
 
     def setUp(self):
         if self.site.writer is None:
+            if (root := cgroups.mounted()) is None:
+                self.skipTest("no cgroup v2")
+            cgroup = cgroups.Cgroup(root)
+            unittest.addModuleCleanup(cgroup.remove)  # after the site's processes have ended
+            self.site.environment["KOI_TEST_CGROUP"] = cgroup.name
             self.install()
             self.site.create_application(self.site.await_replicating())
             self.site.start_writer(pause=0.05, timeout=3)
@@ -48,7 +55,7 @@ class SuspensionScenarios:
         self.assertEqual([], self.site.lost_rows())
 
     def test_the_masters_cable_is_out(self):
-        self.site.network.mute(self.name, "lan")
+        self.site.network.unplug(self.name, "lan")
         self.await_suspended()
         self.site.network.heal()
         self.assert_resumes()

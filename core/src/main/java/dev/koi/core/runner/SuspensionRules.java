@@ -5,6 +5,7 @@ import dev.koi.core.message.Action;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Whether a group's services allow a suspension, and what one does to their state. */
@@ -69,25 +70,44 @@ public final class SuspensionRules {
   }
 
   /**
-   * A service in each step of a suspension, and in the first one after it. Its script's time starts
-   * again, a check that was frozen does not count, and an address is due to be promoted again.
+   * A service in each step of a suspension, and in the first one after it. No check counts, since
+   * any may depend on what is frozen. The time of a frozen script starts again, and an address is
+   * due to be promoted again.
    */
-  static ServiceRun suspended(ServiceRun service, Moment now) {
-    if (isUnaffected(service)) {
-      return service;
-    }
+  static ServiceRun suspended(Turn turn, ServiceRun service) {
     Phase phase = service.phase();
+    Running running = service.running();
+    boolean checks = running != null && running.action() == Action.STATUS && phase.isUp();
+    if (isUnaffected(service)) {
+      return running != null && checks && running.fate() == Running.Fate.FREE
+          ? checkedLater(turn, service)
+              .withRunning(running.doomed(Running.Fate.DROPPED, running.next()))
+          : service;
+    }
     boolean removed =
         isPromotedAddress(service)
             && (phase instanceof Phase.Promoted || phase instanceof Phase.Promoting);
-    ServiceRun next = removed ? service.with(new Phase.Started()) : service;
-    Running running = service.running();
+    ServiceRun next = checkedLater(turn, removed ? service.with(new Phase.Started()) : service);
     if (running == null) {
       return next;
     }
-    boolean dropped = removed || (running.action() == Action.STATUS && phase.isUp());
-    Running.Fate fate = dropped ? Running.Fate.DROPPED : running.fate();
-    return next.withRunning(running.doomed(fate, now.plus(running.given())));
+    Running.Fate fate = removed || checks ? Running.Fate.DROPPED : running.fate();
+    return next.withRunning(running.doomed(fate, turn.now.plus(running.given())));
+  }
+
+  private static ServiceRun checkedLater(Turn turn, ServiceRun service) {
+    ServiceRun.Health health = service.health();
+    Moment due = StatusRule.nextCheck(turn, service);
+    return service.with(
+        new ServiceRun.Health(health.answer(), due, health.failures(), health.passes()));
+  }
+
+  /** The guards spare this service's tree, so its script is killed here. */
+  static void endScript(Turn turn, ServiceRun service) {
+    Running running = service.running();
+    if (running != null && isUnaffected(service)) {
+      turn.kill(service, Set.of(running.id()));
+    }
   }
 
   /** A service after the guards have ended a suspended group (SAFETY S5). */

@@ -67,7 +67,7 @@ final class Turn {
 
   RunnerStep run(RunnerInput input) {
     if (wasSuspended || goal.isSuspended()) {
-      services.replaceAll((_, service) -> SuspensionRules.suspended(service, now));
+      services.replaceAll((_, service) -> SuspensionRules.suspended(this, service));
     }
     Inputs.apply(this, input);
     hurry();
@@ -133,6 +133,9 @@ final class Turn {
   private void handOff(Goal.HandsOff away) {
     if (!wasHandedOff) {
       reasons.add(new RunnerReason.HandsOff(away.why()));
+    }
+    if (wasSuspended) {
+      services.values().forEach(service -> SuspensionRules.endScript(this, service));
     }
     services.replaceAll((_, service) -> Demotion.dropped(this, service));
   }

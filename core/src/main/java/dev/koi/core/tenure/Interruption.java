@@ -27,7 +27,7 @@ public record Interruption(
   /**
    * The group is suspended.
    *
-   * @param waits whether a leader is heard, and has not allowed the resumption
+   * @param waits whether a leader is heard
    */
   public Interruption suspended(Moment answered, boolean waits, Timing timing, Moment now) {
     Duration step = waited == null || !waits ? Duration.ZERO : now.since(waited);

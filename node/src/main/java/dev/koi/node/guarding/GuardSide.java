@@ -60,6 +60,7 @@ public final class GuardSide {
   private final Scripts scripts;
   private Suspension suspension = Suspension.NONE;
   private boolean cgroups;
+  private boolean removesAgain;
 
   /** The epoch whose suspension the daemon has had to end without the guards. */
   private Epoch killed = Epoch.NONE;
@@ -175,7 +176,8 @@ public final class GuardSide {
   }
 
   /** Gives or withdraws the permit, resumes if the lease allows it, and reads the state (SAFETY S1, S4). */
-  public void requestSuspension(@Nullable RunnerLease lease, Suspension.@Nullable Scope permit, Moment now) {
+  public void requestSuspension(
+      @Nullable RunnerLease lease, Suspension.@Nullable Scope permit, boolean mayResume, Moment now) {
     Guards.Watch watch = watchmen.watch(now);
     cgroups = watch != null && watch.cgroups();
     if (guards == null || watch == null || lease == null || guarding.isFree()) {
@@ -188,7 +190,7 @@ public final class GuardSide {
             && !watchmen.mayBeWaking(lease.timing().budget(), now);
     boolean armed = guarding.stage() == Guarding.Stage.ARMED && guarding.refusal() == null;
     boolean permits = permit != null && armed && !unguarded && clearing.hasOnlyVirtualIps();
-    boolean resumes = lease.mayBegin(now) && cover(lease, watch, now) == Cover.ARMED;
+    boolean resumes = mayResume && lease.mayBegin(now) && cover(lease, watch, now) == Cover.ARMED;
     suspension = guards.requestSuspension(group, lease.epoch(), permits ? permit : null, resumes);
     if (unguarded && suspension.isActive() && suspension.state() != Suspension.State.SUSPENDED) {
       killWithoutGuards(lease.epoch(), now);
@@ -198,11 +200,18 @@ public final class GuardSide {
   /** SAFETY S3. No script can run in a frozen tree, so the guards confirm it when they are back. */
   private void killWithoutGuards(Epoch epoch, Moment now) {
     boolean open = guarding.stage() == Guarding.Stage.ARMED || guarding.stage() == Guarding.Stage.ENDING;
-    if (open && !killed.equals(epoch)) {
-      killed = epoch;
-      scripts.left(group, Epoch.NONE, true, 0);
-      clearing.step(now);
+    if (!open) {
+      return;
     }
+    if (!killed.equals(epoch)) {
+      killed = epoch;
+      removesAgain = true;
+      scripts.left(group, Epoch.NONE, true, 0);
+    } else if (removesAgain && clearing.isDone()) { // a promote may have added one as it was killed
+      removesAgain = false;
+      clearing.expect();
+    }
+    clearing.step(now);
   }
 
   private Cover cover(RunnerLease lease, Guards.Watch watch, Moment now) {

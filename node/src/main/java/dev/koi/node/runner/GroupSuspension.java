@@ -47,13 +47,14 @@ final class GroupSuspension {
   /** Brings the cell in line with the lease and the services. Call it before any launch. */
   void update(Moment now) {
     RunnerLease lease = worker.lease();
-    guards.requestSuspension(lease, lease == null ? null : permit(lease), now);
+    // The runner must have seen a suspension before it ends, or the addresses would stay away.
+    boolean seen = worker.services().goal().isSuspended();
+    guards.requestSuspension(lease, lease == null ? null : permit(lease), seen, now);
     Moment answered = lease == null ? null : lease.answered();
     if (lease == null || answered == null) {
       interruption = Interruption.NONE;
     } else if (worker.holder().isSuspended(guards.suspension(), now)) {
-      boolean waits = worker.hearsLeader() && !lease.mayBegin(now);
-      interruption = interruption.suspended(answered, waits, lease.timing(), now);
+      interruption = interruption.suspended(answered, worker.hearsLeader(), lease.timing(), now);
     } else if (!interruption.isUnderWay() || isRestored()) {
       interruption = interruption.serving(now);
     }
@@ -70,7 +71,7 @@ final class GroupSuspension {
     if (interruption.isUnderWay()) {
       return false;
     }
-    guards.requestSuspension(worker.lease(), null, now);
+    guards.requestSuspension(worker.lease(), null, false, now);
     return !guards.suspension().isActive();
   }
 

@@ -646,7 +646,9 @@ final class GroupWorker implements WorkerState {
     if (isAbsent()) {
       guards.vacate();
     }
-    rollout.advance(now);
+    if (!services.goal().isSuspended()) {
+      rollout.advance(now);
+    }
     settled = !changed && !rollout.isUnderWay() && needsNoPolling(at, now);
   }
 

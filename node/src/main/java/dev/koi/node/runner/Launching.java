@@ -85,6 +85,11 @@ record Launching(
     if (l.action() == Action.STATUS) {
       environment.put("KOI_FEATURE_LEVEL", Integer.toString(featureLevel.getAsInt()));
       environment.put("KOI_LEASE_WAIT_MS", Long.toString(leaseWaitMillis.getAsLong()));
+      RunnerLease lease = tenure.lease();
+      boolean builtIn = l.command().getFirst().equals(Scripts.LAUNCHER) && l.command().get(1).equals("vip");
+      if (builtIn && lease != null && guards.suspension().isPermitted()) {
+        environment.put("KOI_VIP_LINK_WAIT_MS", Long.toString(lease.timing().soft().toMillis()));
+      }
       if (replica.awaitsNextMaster(l.service())) {
         environment.put("KOI_MASTER", "");
       }

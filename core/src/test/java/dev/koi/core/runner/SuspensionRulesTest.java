@@ -1,0 +1,91 @@
+package dev.koi.core.runner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.core.lease.Goal;
+import dev.koi.core.lease.Suspension;
+import dev.koi.core.message.Action;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.service.ServiceOptions;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class SuspensionRulesTest {
+
+  private static final Epoch EPOCH = new Epoch(7);
+  private static final Map<Action, String> SCRIPTS =
+      Map.of(Action.PROMOTE, "1", Action.DEMOTE, "1", Action.STATUS, "1");
+  private static final ServiceSpec DATABASE =
+      Stage.spec("db", null, SCRIPTS, false)
+          .with(
+              ServiceOptions.DEFAULT.withReplication(
+                  new ServiceOptions.Replicated(1, false).asDatabase()));
+  private static final ServiceSpec PROXY =
+      Stage.spec("proxy", null, Map.of(Action.STATUS, "1", Action.STOP, "1"), false);
+
+  private final Stage stage = new Stage();
+
+  private void end(RunnerAction.Launch launch, int code, String... lines) {
+    stage.step(
+        new RunnerInput.Ended(
+            launch.id(), new Ending.Report(new Ending.Exited(code), List.of(lines))));
+  }
+
+  private void promote(ServiceSpec... services) {
+    stage.goal = new Goal.Master(EPOCH, true);
+    stage.step(new RunnerInput.Found(List.of(services)));
+    while (!stage.running.isEmpty()) {
+      end(stage.running.values().iterator().next(), 0, "KOI_FREEZABLE");
+    }
+    assertThat(stage.state.isMaster()).isTrue();
+  }
+
+  private RunnerStep pass(long millis) {
+    stage.millis += millis;
+    return stage.step(new RunnerInput.Tick());
+  }
+
+  @Test
+  void aDatabaseMayBeFrozenOnlyWhileItsStatusSaysSo() {
+    promote(DATABASE, PROXY);
+    assertThat(SuspensionRules.scope(stage.state)).isEqualTo(Suspension.Scope.BASE_TREE);
+    pass(10_000);
+    end(stage.running("db", Action.STATUS), 90);
+    assertThat(SuspensionRules.scope(stage.state)).isNull();
+  }
+
+  @Test
+  void anyOtherServiceWithADemoteForbidsIt() {
+    promote(DATABASE, Stage.spec("dns", null, SCRIPTS, false));
+    assertThat(SuspensionRules.scope(stage.state)).isNull();
+  }
+
+  @Test
+  void aCheckThatWasFrozenNeitherTimesOutNorCounts() {
+    promote(DATABASE);
+    pass(10_000);
+    stage.goal = new Goal.Master(EPOCH, false, true);
+    assertThat(pass(600_000).actions()).isEmpty();
+    stage.goal = new Goal.Master(EPOCH, true);
+    assertThat(pass(600_000).actions()).isEmpty();
+    end(stage.running("db", Action.STATUS), 1);
+    assertThat(stage.state.isMaster()).isTrue();
+    pass(10_000);
+    assertThat(stage.running("db", Action.STATUS)).isNotNull();
+  }
+
+  @Test
+  void aServiceOnEveryNodeIsCheckedMeanwhileAndIsNotStoppedAfterwards() {
+    promote(DATABASE, PROXY);
+    stage.goal = new Goal.Master(EPOCH, false, true);
+    pass(10_000);
+    assertThat(stage.running("db", Action.STATUS)).isNull();
+    end(stage.running("proxy", Action.STATUS), 1);
+    assertThat(stage.state.failed()).isFalse();
+    stage.goal = new Goal.Up();
+    stage.step(new RunnerInput.SuspensionEnded());
+    assertThat(stage.state.releasable()).isTrue();
+    assertThat(stage.running("proxy", Action.STOP)).isNull();
+  }
+}
