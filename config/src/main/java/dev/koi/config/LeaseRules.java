@@ -69,7 +69,7 @@ final class LeaseRules {
     Duration hard = values.or(TimeSettings.HARD, preset.hard());
     Duration budget = values.or(TimeSettings.BUDGET, preset.budget());
     try {
-      return Timing.of(renew, soft, hard, budget).as(kind(), device());
+      return lengthened(Timing.of(renew, soft, hard, budget)).as(kind(), device());
     } catch (IllegalArgumentException e) {
       String rule = Objects.requireNonNullElse(e.getMessage(), "these values do not go together");
       problems.error(
@@ -89,6 +89,21 @@ final class LeaseRules {
               + ")");
       return preset;
     }
+  }
+
+  private Timing lengthened(Timing lease) {
+    Written written = values.written(TimeSettings.FAILOVER_AFTER);
+    Duration wait = values.find(TimeSettings.FAILOVER_AFTER);
+    if (written == null || wait == null) {
+      return lease;
+    }
+    if (wait.compareTo(lease.electorWait()) < 0) {
+      problems.error(
+          written.valueAt(),
+          "section time: failover_after must be at least " + Durations.text(lease.electorWait())
+              + " with this lease; for a shorter time, choose a faster profile");
+    }
+    return lease.waitingFor(wait);
   }
 
   /** The written value that the rule names first, else the one written last. */

@@ -25,6 +25,15 @@ final class TimeSettings {
               + " daemon has restarted, or a reload has restarted the services.")
           .fromNextGrant();
 
+  static final Setting<Duration> FAILOVER_AFTER =
+      Setting.optional(
+          "time.failover_after",
+          new Kind.Span(Duration.ofMillis(1), Duration.ofMinutes(30)),
+          "of the profile",
+          "How long koi waits for a silent master. lease_soft and lease_hard grow to match, and a group's"
+              + " own profile overrides it.")
+          .fromNextGrant();
+
   static final Setting<Duration> HEARTBEAT =
       Setting.optional(
               "time.heartbeat_interval",
@@ -127,6 +136,7 @@ final class TimeSettings {
           SOFT,
           HARD,
           BUDGET,
+          FAILOVER_AFTER,
           ELECTION,
           STATUS_INTERVAL,
           STARTUP_TOLERANCE,

@@ -40,6 +40,20 @@ class LongPausesTest {
         .isEqualTo(lease.electorWait());
   }
 
+  @Test
+  void oneSettingLengthensTheWaitAndKeepsTheBudget() {
+    Configuration configuration =
+        requireNonNull(
+            Loader.parse("koi.conf", STORE + "time { failover_after 35s }").configuration());
+    Timing lease = configuration.time().lease();
+    assertThat(lease.electorWait().toMillis()).isBetween(34_998L, 35_000L);
+    assertThat(lease.latestPromotion()).isGreaterThan(Profile.LONG_PAUSE);
+    assertThat(lease.budget()).isEqualTo(Profile.NORMAL.lease().budget());
+    assertThat(Bounds.describe(configuration)).anyMatch(line -> line.contains("only class fence"));
+    assertThat(Loader.parse("koi.conf", STORE + "time { failover_after 1s }").problems().toString())
+        .contains("failover_after must be at least");
+  }
+
   private static List<String> warnings(String text) {
     Loaded loaded = Loader.parse("koi.conf", STORE + text);
     return Bounds.describe(requireNonNull(loaded.configuration(), loaded.problems()::toString))

@@ -43,6 +43,13 @@ public record Timing(
     return new Timing(renew, soft, hard, budget, hard.plus(budget), GroupClass.GRACEFUL);
   }
 
+  /** The same with Lsoft and Lhard so much longer that W is this, unless it is that long already. */
+  public Timing waitingFor(Duration wait) {
+    long millis = wait.minus(ROUNDING).toMillis() * (100 - DRIFT_PERCENT) / (100 + DRIFT_PERCENT);
+    Duration more = Duration.ofMillis(Math.max(0, millis - end.toMillis()));
+    return new Timing(renew, soft.plus(more), hard.plus(more), budget, end.plus(more), kind);
+  }
+
   /** The same of another class, which may have a watchdog device: then the lease outlives that too. */
   public Timing as(GroupClass other, Watchdog device) {
     Duration cut = hard.plus(budget);

@@ -61,6 +61,9 @@ public sealed interface RunnerInput {
   /** The guards have ended a suspended epoch for certain, and killed only what was frozen. */
   record SuspensionEnded() implements RunnerInput {}
 
+  /** The daemon has stood still for seconds, and with it perhaps the checks that run. */
+  record Paused() implements RunnerInput {}
+
   /** The service's watcher has ended, so its status is due now. See {@link ServiceWatches}. */
   record WatcherEnded(ServiceName service) implements RunnerInput {}
 

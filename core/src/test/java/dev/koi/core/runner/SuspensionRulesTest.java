@@ -88,4 +88,16 @@ class SuspensionRulesTest {
     assertThat(stage.state.releasable()).isTrue();
     assertThat(stage.running("proxy", Action.STOP)).isNull();
   }
+
+  @Test
+  void aCheckThatStoodStillWithItsMachineIsRepeated() {
+    promote(DATABASE);
+    pass(10_000);
+    stage.millis += 600_000;
+    assertThat(stage.step(new RunnerInput.Paused()).actions()).isEmpty();
+    end(stage.running("db", Action.STATUS), 1);
+    assertThat(stage.state.isMaster()).isTrue();
+    end(stage.running("db", Action.STATUS), 1);
+    assertThat(stage.state.failed()).isTrue();
+  }
 }

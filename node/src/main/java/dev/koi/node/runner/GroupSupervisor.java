@@ -73,6 +73,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class GroupSupervisor {
 
+  /** An idle daemon wakes much more often. */
+  private static final Duration LONG_PAUSE = Duration.ofSeconds(3);
+
   private final Self self;
   private final Ports ports;
   private final Post post;
@@ -530,6 +533,9 @@ public final class GroupSupervisor {
         watchmen.paused(now);
       }
       renewals.holders().forEach(worker -> worker.paused(gap, now));
+    }
+    if (gap.compareTo(LONG_PAUSE.plus(self.patience())) > 0) {
+      workers.values().forEach(each -> deliver(each, worker -> worker.repeatChecks(now)));
     }
   }
 

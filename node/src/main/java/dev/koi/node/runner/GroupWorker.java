@@ -515,6 +515,13 @@ final class GroupWorker implements WorkerState {
     holder = holder.paused(gap, now);
   }
 
+  /** The daemon has stood still for so long that a check could fail by it. */
+  void repeatChecks(Moment now) {
+    if (RunnerHandover.isChecking(services)) {
+      feed(new RunnerInput.Paused(), now);
+    }
+  }
+
   void look(Event.Look look, Moment now) {
     if (look instanceof Event.Found found) {
       copiesOfRemoved = found.copiesOfRemoved();
