@@ -38,12 +38,12 @@ class FeatureLevelTest {
   @ValueSource(booleans = {false, true})
   void aNewClusterStartsAtLevel5AndStaysThereAfterAPowerLoss(boolean store) {
     Distance far = cluster(store);
-    assertLevel(far, 5);
+    assertLevel(far, 6);
     far.nodes.forEach(SimNode::crash);
     far.nodes.forEach(SimNode::powerOn);
     far.nodes.forEach(SimNode::startDaemon);
     far.pass(SETTLE);
-    assertLevel(far, 5);
+    assertLevel(far, 6);
   }
 
   @ParameterizedTest
@@ -68,7 +68,7 @@ class FeatureLevelTest {
     assertThat(finalizeUpgrade(far).message())
         .contains("stays at feature level " + level, "Node b", "only level " + level);
     UpgradeView view = requireNonNull(ask(far, Request.of(Command.UPGRADE_STATUS)).upgrade());
-    assertThat(view.nodes()).extracting(UpgradeView.Node::supported).containsExactly(5, level, 5);
+    assertThat(view.nodes()).extracting(UpgradeView.Node::supported).containsExactly(6, level, 6);
     assertThat(view.blockers()).hasSize(1);
 
     upgrade(far, 1);
@@ -82,9 +82,9 @@ class FeatureLevelTest {
 
     SimNode master = far.master();
     Epoch epoch = agreed(master).group(GroupName.DEFAULT).epoch();
-    assertThat(finalizeUpgrade(far).message()).isEqualTo("The cluster is now at feature level 5.");
+    assertThat(finalizeUpgrade(far).message()).isEqualTo("The cluster is now at feature level 6.");
     far.pass(SETTLE);
-    assertLevel(far, 5);
+    assertLevel(far, 6);
     assertThat(agreed(master).group(GroupName.DEFAULT).epoch())
         .as("the master stays")
         .isEqualTo(epoch);
@@ -93,14 +93,14 @@ class FeatureLevelTest {
     far.nodes.forEach(SimNode::killDaemon);
     far.nodes.forEach(SimNode::startDaemon);
     far.pass(SETTLE);
-    assertLevel(far, 5);
+    assertLevel(far, 6);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anOlderRunnerStillTakesAndKeepsDefault(boolean store) throws Exception {
     Distance far = cluster(4, 3, store, "d");
-    assertThat(agreed(far.nodes.getFirst()).level()).isEqualTo(5);
+    assertThat(agreed(far.nodes.getFirst()).level()).isEqualTo(6);
     assertThat(ask(far, Request.about(Command.PROMOTE, "d")).code()).isZero();
     Epoch epoch = agreed(far.master()).group(GroupName.DEFAULT).epoch();
     far.pass(SETTLE);
@@ -133,7 +133,7 @@ class FeatureLevelTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4})
+  @ValueSource(ints = {1, 2, 3, 4, 5})
   void anOlderElectorIsNotAdmittedToAStore(int level) throws Exception {
     olderLevel = level;
     Distance far = cluster(true);
@@ -144,13 +144,13 @@ class FeatureLevelTest {
     removed.startDaemon();
     far.pass(SETTLE);
     assertThat(ask(far, Request.about(Command.MEMBER_ADD, "c")).message())
-        .contains("does not support", "level 5");
+        .contains("does not support", "level 6");
     upgrade(far, 2);
     assertThat(ask(far, Request.about(Command.MEMBER_ADD, "c")).code()).isZero();
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4})
+  @ValueSource(ints = {1, 2, 3, 4, 5})
   void aStoreThatIsFoundedAgainKeepsItsLevel(int level) {
     olderLevel = level;
     Distance far = cluster(true, "b");

@@ -46,7 +46,7 @@ class GroupStatusTest {
 
     StatusView status = cluster.status();
     assertThat(status.verdict()).isEqualTo(Verdict.OK);
-    assertThat(status.level()).isEqualTo(5);
+    assertThat(status.level()).isEqualTo(6);
     assertThat(status.problems()).noneMatch(problem -> problem.text().contains("web"));
     assertThat(status.nodes())
         .extracting(StatusView.Node::state)
