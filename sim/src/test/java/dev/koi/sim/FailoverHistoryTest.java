@@ -83,7 +83,7 @@ class FailoverHistoryTest {
     for (String node : List.of("a", "b", "c")) {
       assertThat(failovers(node)).singleElement().matches(Failover::outageIsMinimum);
     }
-    FailoversView view = new FailoversView(FailoversView.VERSION, failovers("a"));
+    FailoversView view = new FailoversView(FailoversView.VERSION, failovers("a"), List.of());
     Look look = new Look(Instant.EPOCH, 100, false, false);
     for (boolean detailed : List.of(false, true)) {
       assertThat(FailoversText.render(view, detailed, ZoneOffset.UTC, look)).contains("at least ");

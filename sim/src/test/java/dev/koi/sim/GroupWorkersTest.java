@@ -131,6 +131,15 @@ class GroupWorkersTest {
   }
 
   @Test
+  void theOutageOfARemovedGroupIsOver() {
+    order(Request.ofGroup(Command.DEMOTE, "web", null));
+    assertThat(answer(Request.of(Command.FAILOVERS))).contains("\"groupRemoved\":false");
+    sections.remove(WEB);
+    reconfigure();
+    assertThat(answer(Request.of(Command.FAILOVERS))).contains("\"groupRemoved\":true");
+  }
+
+  @Test
   void theMaintenanceOfARemovedGroupWithoutAMasterCanBeEnded() {
     order(Request.ofGroup(Command.DEMOTE, "web", null));
     order(Request.maintenance(true, "web", null, Duration.ZERO));

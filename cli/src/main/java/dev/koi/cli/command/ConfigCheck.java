@@ -74,6 +74,7 @@ final class ConfigCheck implements Callable<Integer>, Documented {
     Configuration configuration = load(files);
     List<Problem> ofServices = List.of();
     List<String> gaps = List.of();
+    List<String> lapseRules = List.of();
     if (configuration != null) {
       keyFile(files, configuration.cluster().keyfile());
       String gateway = configuration.cluster().gateway();
@@ -92,6 +93,7 @@ final class ConfigCheck implements Callable<Integer>, Documented {
         folders.run().stream().filter(this::isNew).forEach(problems::add);
         ofServices = folders.serviceProblems();
         gaps = folders.leaseGaps();
+        lapseRules = folders.lapseRules();
       }
     }
     boolean starts = errors() == 0;
@@ -109,6 +111,7 @@ final class ConfigCheck implements Callable<Integer>, Documented {
     List<String> bounds = new ArrayList<>();
     if (configuration != null && starts) {
       bounds.addAll(Bounds.describe(withPeers(configuration, files), gaps));
+      bounds.addAll(lapseRules);
       bounds.addAll(limitations(configuration));
     }
     if (options.format == Options.Format.JSON) {

@@ -39,6 +39,7 @@ final class FolderChecks {
   private final KeyBook book;
   private final List<Problem> problems = new ArrayList<>();
   private final ServiceConfChecks serviceConfs;
+  private final LapseRules lapseRules;
 
   /**
    * For these files.
@@ -48,7 +49,8 @@ final class FolderChecks {
   FolderChecks(List<Path> files, Configuration configuration, @Nullable NodeName host) {
     this.files = files;
     this.configuration = configuration;
-    this.serviceConfs = new ServiceConfChecks(configuration);
+    this.lapseRules = new LapseRules(configuration);
+    this.serviceConfs = new ServiceConfChecks(configuration, lapseRules);
     this.book = KeyBook.read(files);
     NodeName self = configuration.node().name() == null ? host : configuration.node().name();
     named = configuration.groups().named();
@@ -64,6 +66,7 @@ final class FolderChecks {
           Path folder = Path.of(group.folder());
           try {
             if (group.type() == GroupSpec.Type.PACKAGE) {
+              lapseRules.addPackage(name);
               controlScript(key, folder.resolve(name.text()));
             } else if (services(name, key, folder) == 0) {
               report(key, Severity.WARNING, folder + " has no services");
@@ -85,6 +88,11 @@ final class FolderChecks {
   /** What a cut cannot end in time, after {@link #run}. */
   List<String> leaseGaps() {
     return serviceConfs.gaps();
+  }
+
+  /** Which groups are suspended and which are demoted, after {@link #run}. */
+  List<String> lapseRules() {
+    return lapseRules.lines();
   }
 
   /** Only where the state folder can be read, and no recovery is about to replace the store. */

@@ -9,6 +9,7 @@ import dev.koi.config.info.Mistake;
 import dev.koi.core.gateway.GatewayServices;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.runner.SuspensionRole;
 import dev.koi.services.FolderScan;
 import dev.koi.services.LeaseGaps;
 import dev.koi.services.NestedMounts;
@@ -33,6 +34,7 @@ final class ServiceConfChecks {
 
   private final Configuration configuration;
   private final ServiceChecks checks;
+  private final LapseRules lapseRules;
   private final List<Problem> problems = new ArrayList<>();
   private final List<String> gaps = new ArrayList<>();
   private final NestedMounts mounts = new NestedMounts();
@@ -40,7 +42,8 @@ final class ServiceConfChecks {
   /** The services of the groups that were checked before, by their folders. */
   private final Map<String, ServiceConf> earlier = new TreeMap<>();
 
-  ServiceConfChecks(Configuration configuration) {
+  ServiceConfChecks(Configuration configuration, LapseRules lapseRules) {
+    this.lapseRules = lapseRules;
     this.configuration = configuration;
     String guard = System.getProperty("koi.guard");
     this.checks =
@@ -53,6 +56,7 @@ final class ServiceConfChecks {
     checkMounts(group, NestedMounts.declared(configuration, group), "koi.conf");
     GroupStorage storage =
         new GroupStorage(scan.services().stream().map(GroupStorage.Member::of).toList());
+    Map<String, SuspensionRole> roles = new TreeMap<>();
     for (FolderScan.Service service : scan.services()) {
       ServiceConf conf = service.conf();
       Path file = service.path().resolve(ServiceConf.FILE_NAME);
@@ -73,12 +77,20 @@ final class ServiceConfChecks {
           boolean promotable = checks.installed(conf, service.path()).promotable();
           String disk = storage.sharedDisk(GroupStorage.Member.of(service));
           gaps.addAll(ofGroup.ofService(service.name().text(), conf.options(), promotable, disk));
+          roles.put(service.name().text(), LapseRules.role(service, promotable));
         }
+      } else {
+        roles.put(service.name().text(), LapseRules.role(service, false));
       }
       String misfit = ShortLeases.misfit(configuration, group, conf.options().type());
       if (misfit != null) {
         problems.add(new Problem(Severity.WARNING, service.path().toString(), 1, 1, misfit));
       }
+    }
+    if (roles.size() < scan.services().size()) {
+      lapseRules.addUnchecked(group);
+    } else if (!roles.isEmpty()) {
+      lapseRules.add(group, roles);
     }
     String text =
         GatewayServices.missingAddress(

@@ -114,7 +114,8 @@ public final class Calm {
         group.standbys(),
         group.replication() == null ? null : group.replication().withoutPositions(),
         group.lastHolder(),
-        group.proofs());
+        group.proofs(),
+        group.suspended());
   }
 
   private static List<StatusView.Service> idle(List<StatusView.Service> services) {

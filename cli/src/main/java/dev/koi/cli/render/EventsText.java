@@ -72,8 +72,8 @@ public final class EventsText {
   /** A kind that this version does not know is plain. */
   private static Ink ink(EventView event) {
     return switch (event.what()) {
-      case "promoted" -> Ink.GOOD;
-      case "leader-lost", "daemon-gone", "silent", "lapsed", "no-master" -> Ink.BAD;
+      case "promoted", "resumed" -> Ink.GOOD;
+      case "leader-lost", "daemon-gone", "silent", "lapsed", "no-master", "suspended" -> Ink.BAD;
       case "script-failed", "failed", "cut", "unconfirmed", "disk", "store" -> Ink.BAD;
       default -> Ink.PLAIN;
     };

@@ -21,6 +21,23 @@ public final class FailoversText {
   private FailoversText() {}
 
   public static String render(FailoversView view, boolean detailed, ZoneId zone, Look look) {
+    StringBuilder out = new StringBuilder(failovers(view, detailed, zone, look));
+    if (!detailed || view.failovers().isEmpty()) {
+      Table table = new Table(List.of("SUSPENDED", "GROUP", "MASTER", "RESUMED AFTER"));
+      for (FailoversView.Suspension suspension : view.suspensions()) {
+        table.row(
+            List.of(
+                Cell.of(TIME.format(suspension.began().atZone(zone))),
+                Cell.of(suspension.group()),
+                Cell.of(suspension.node()),
+                Cell.of(time(suspension.outageMillis()))));
+      }
+      table.appendAsSection(out, look);
+    }
+    return out.toString();
+  }
+
+  private static String failovers(FailoversView view, boolean detailed, ZoneId zone, Look look) {
     if (view.failovers().isEmpty()) {
       return "No failover is on record.\n";
     }
@@ -32,13 +49,14 @@ public final class FailoversText {
     Table table = new Table(List.of("BEGAN", "GROUP", "FROM", "TO", "OUTAGE", "CAUSE"));
     for (Failover failover : view.failovers()) {
       Long outage = failover.outageMillis();
+      Cell open = failover.groupRemoved() ? Cell.of("group removed") : Cell.of("ongoing", Ink.BAD);
       table.row(
           List.of(
               Cell.of(TIME.format(failover.began().atZone(zone))),
               Cell.of(failover.group()),
               Cell.of(orDash(failover.from())),
               Cell.of(orDash(failover.to())),
-              outage == null ? Cell.of("ongoing", Ink.BAD) : Cell.of(outage(failover, outage)),
+              outage == null ? open : Cell.of(outage(failover, outage)),
               failover.isRehearsed()
                   ? Cell.of(failover.cause() + " (drill)")
                   : Cell.of(failover.cause(), failover.planned() ? Ink.PLAIN : Ink.DOUBTFUL)));
@@ -48,17 +66,22 @@ public final class FailoversText {
   }
 
   private static void explain(StringBuilder out, Failover failover, ZoneId zone, Look look) {
+    String nobody = failover.groupRemoved() ? "" : ", no new master yet";
     String title =
         "%s: %s from %s%s"
             .formatted(
                 failover.group(),
                 failover.planned() ? "planned change" : "failover",
                 failover.from() == null ? "an unknown node" : failover.from(),
-                failover.to() == null ? ", no new master yet" : " to " + failover.to());
+                failover.to() == null ? nobody : " to " + failover.to());
     out.append(out.isEmpty() ? "" : "\n")
         .append(Ink.HEADER.paint(Words.oneLine(title), look))
         .append('\n');
     Long outage = failover.outageMillis();
+    String open =
+        failover.groupRemoved()
+            ? "ended with the removal of the group"
+            : "ongoing; `koi why " + failover.group() + "` says what blocks a promotion";
     line(out, "Began", TIME.format(failover.began().atZone(zone)), look);
     line(out, "Cause", failover.why(), look);
     line(out, "Ordered by", failover.by(), look);
@@ -67,7 +90,7 @@ public final class FailoversText {
         out,
         "Outage",
         outage == null
-            ? "ongoing; `koi why " + failover.group() + "` says what blocks a promotion"
+            ? open
             : outage(failover, outage)
                 + " without a master"
                 + (failover.outageIsMinimum() ? UNSEEN : ""),

@@ -20,6 +20,10 @@ public final class LocalText {
     text.line("name", Words.oneLine(view.name()));
     text.line("uuid", Words.oneLine(view.uuid()));
     text.line("state", StateNames.of(view.state()));
+    if (!view.suspended().isEmpty()) {
+      String groups = Words.oneLine(String.join(", ", view.suspended()));
+      text.line("suspended", Words.foldBehind(KEY, groups, look.width()));
+    }
     text.line("cluster", Integer.toString(view.cluster()));
     text.line("leader", leader == null ? "none heard" : Words.oneLine(leader));
     text.line("quorum", quorum(view));

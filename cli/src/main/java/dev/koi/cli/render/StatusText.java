@@ -340,6 +340,9 @@ public final class StatusText {
     if (node == null || group.master() != null) {
       return "";
     }
+    if (group.suspended()) {
+      return " (" + node + " is suspended)";
+    }
     return group.phase() == Phase.GRANTED ? " (to " + node + ")" : " (" + node + " was the last)";
   }
 

@@ -13,6 +13,26 @@ class ConfigCheckGroupsTest {
   @TempDir Path folder;
 
   @Test
+  void eachGroupIsSaidToBeSuspendedOrDemoted() throws IOException {
+    String run = "type run\ncommand /bin/true\n";
+    String groups =
+        group("frozen", "", run + "suspend true")
+            + group("off", "", run + "suspend false")
+            + group("plain", "", run)
+            + group("shared", "", run + "role any")
+            + group("left", "leftovers 10.0.0.9", run + "suspend true");
+    assertThat(check(groups + "cluster { electors a transport 10.0.0.1 }\n").out())
+        .contains(
+            "frozen: suspended (s is frozen)",
+            "off: demoted, because s has `suspend false`",
+            "plain: demoted, because s is not known to be safe to freeze",
+            "shared: demoted, because no service has anything to suspend",
+            "left: demoted, because the group has leftovers");
+    assertThat(check(groups).out())
+        .contains("frozen, left, off, plain, shared: demoted, because a suspension needs");
+  }
+
+  @Test
   void eachGroupsFolderIsInspectedAndTheFlatOneIsNotMissed() throws IOException {
     Files.createDirectories(folder.resolve("empty"));
     Files.writeString(folder.resolve("nfs"), "#!/bin/sh\n");
@@ -68,5 +88,11 @@ class ConfigCheckGroupsTest {
     String text = (head + groups).replace("DIR", folder.toString());
     return Run.koi(
         "config", "check", "-f", Files.writeString(folder.resolve("koi.conf"), text).toString());
+  }
+
+  private String group(String name, String keys, String serviceConf) throws IOException {
+    Path service = Files.createDirectories(folder.resolve(name + "/s"));
+    Files.writeString(service.resolve("service.conf"), serviceConf + "\n");
+    return "group %s { folder DIR/%s %s }\n".formatted(name, name, keys);
   }
 }

@@ -87,7 +87,8 @@ class ExecTest {
             1,
             1,
             List.of("a"),
-            lease);
+            lease,
+            List.of());
     try (FakeDaemon _ = new FakeDaemon(folder, List.of(ApiJson.write(Response.local(local))))) {
       return Run.koi(("-f " + conf + " " + line).split(" ", -1));
     }

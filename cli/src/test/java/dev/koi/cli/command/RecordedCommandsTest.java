@@ -212,7 +212,7 @@ class RecordedCommandsTest {
             Response.why(
                 new WhyView(
                     1, List.of(new WhyView.Group("db", "a", "a is master", List.of(), List.of()))));
-        case FAILOVERS -> Response.failovers(new FailoversView(1, List.of()));
+        case FAILOVERS -> Response.failovers(new FailoversView(1, List.of(), List.of()));
         case SIMULATE ->
             Response.simulate(
                 new SimulationView(1, "Nothing moves.", List.of(), List.of(), List.of(), null));

@@ -187,7 +187,8 @@ public final class Views {
         2,
         1,
         List.of("db-1", "db-2", "db-3"),
-        null);
+        null,
+        List.of());
   }
 
   private static StatusView view(

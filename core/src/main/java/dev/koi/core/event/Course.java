@@ -7,15 +7,20 @@ import dev.koi.core.reason.HolderReason;
 import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
  * How far a runner is with the epoch that it holds, so that each step is told once and with its time.
  *
- * @param since when the promotion or the demotion began
+ * @param since when the promotion, the suspension or the demotion began
  */
-public record Course(Epoch epoch, Held.Phase phase, Moment since) {
+public record Course(Epoch epoch, Held.Phase phase, Moment since, boolean suspended) {
+
+  private Course(Epoch epoch, Held.Phase phase, Moment since) {
+    this(epoch, phase, since, false);
+  }
 
   /** Where it is now, null if it holds nothing, and what to tell of the way there. */
   public record Step(@Nullable Course next, List<HolderReason> reasons) {
@@ -30,8 +35,14 @@ public record Course(Epoch epoch, Held.Phase phase, Moment since) {
    *
    * @param held null if nothing
    * @param why it gives that up, null if it does not
+   * @param paused the pause of the daemon that has just ended; zero if there was none
    */
-  public record Hold(@Nullable Held held, @Nullable GiveUp why) {}
+  public record Hold(@Nullable Held held, @Nullable GiveUp why, Duration paused) {
+
+    public Hold(@Nullable Held held, @Nullable GiveUp why) {
+      this(held, why, Duration.ZERO);
+    }
+  }
 
   /**
    * From one report to the next.
@@ -49,7 +60,18 @@ public record Course(Epoch epoch, Held.Phase phase, Moment since) {
         before == null || !before.epoch.equals(held.epoch())
             ? new Course(held.epoch(), Held.Phase.GRANTED, now)
             : before;
-    return from.phase == held.phase() ? Step.quiet(from) : from.to(group, held.phase(), hold.why(), now);
+    Step step = from.phase == held.phase() ? Step.quiet(from) : from.to(group, held.phase(), hold.why(), now);
+    if (held.phase() != Held.Phase.PROMOTED || held.isSuspended() == from.suspended) {
+      return step;
+    }
+    // A machine that stood still notices its suspension only afterwards, and has not served meanwhile.
+    Moment since = held.isSuspended() ? now.minus(hold.paused()).max(from.since) : now;
+    List<HolderReason> reasons = new ArrayList<>(step.reasons());
+    reasons.add(
+        held.isSuspended()
+            ? new HolderReason.Suspended(group, from.epoch, now.since(since))
+            : new HolderReason.Resumed(group, from.epoch, now.since(from.since)));
+    return new Step(new Course(from.epoch, held.phase(), since, held.isSuspended()), reasons);
   }
 
   private Step to(GroupName group, Held.Phase next, @Nullable GiveUp why, Moment now) {

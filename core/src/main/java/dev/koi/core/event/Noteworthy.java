@@ -139,6 +139,8 @@ public final class Noteworthy {
     return switch (reason) {
       case HolderReason.Promotes _ -> new Matter(What.PROMOTING, subject);
       case HolderReason.IsMaster r -> new Matter(What.PROMOTED, subject, r.after());
+      case HolderReason.Suspended _ -> new Matter(What.SUSPENDED, subject);
+      case HolderReason.Resumed r -> new Matter(What.RESUMED, subject, r.after());
       case HolderReason.Demotes _ -> new Matter(What.DEMOTING, subject);
       case HolderReason.HasDemoted r -> new Matter(What.DEMOTED, subject, r.after());
       case HolderReason.Revoked _, HolderReason.GuardsDemoted _ -> new Matter(What.CUT, subject);

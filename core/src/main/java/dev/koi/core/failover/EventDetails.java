@@ -33,6 +33,9 @@ public final class EventDetails {
     if (reason instanceof BullyReason.WasPaused paused) {
       return EventDetail.of("", paused.gap());
     }
+    if (reason instanceof HolderReason.Suspended suspended) {
+      return EventDetail.of("", suspended.paused());
+    }
     if (reason instanceof ElectorReason.Silent silent) {
       return EventDetail.of(Cause.NODE_LOST.word(), silent.silence());
     }

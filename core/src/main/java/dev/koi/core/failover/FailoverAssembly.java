@@ -55,6 +55,9 @@ public final class FailoverAssembly {
   /** The leader notes an order after it has proposed the change. */
   private static final Duration ORDER_DELAY = Duration.ofMillis(100);
 
+  /** An epoch outlasts a handover, after which the events are numbered anew. */
+  private static final long EVENTS_PER_RUN = 1_000_000;
+
   private static final What[] ENDINGS = {
     What.RECALLED,
     What.DEMOTING,
@@ -85,7 +88,8 @@ public final class FailoverAssembly {
   }
 
   /**
-   * The failovers that the events show, and those of {@code known} that they complete.
+   * The failovers and suspensions that the events show, and those of {@code known} that they
+   * complete.
    *
    * @param ofGroup the latest events of the group, in any order
    * @param ofCluster the latest events of the kinds {@link #OF_CLUSTER}
@@ -105,6 +109,7 @@ public final class FailoverAssembly {
         found.add(new FailoverAssembly(group, events, cluster, epoch).assemble());
       }
     }
+    events.of(What.RESUMED).all().forEach(told -> found.add(resumption(group, told)));
     for (Failover open : known) {
       Told promoted = open.end() == null ? nextPromotion(events, open.ended()) : null;
       if (promoted != null
@@ -130,6 +135,26 @@ public final class FailoverAssembly {
       }
     }
     return text;
+  }
+
+  /** The entry of the suspension that this event has ended. */
+  private static Failover resumption(GroupName group, Told resumed) {
+    Duration outage = Objects.requireNonNullElse(resumed.happening().took(), Duration.ZERO);
+    return new Failover(
+        group,
+        epochOf(resumed),
+        nodeOf(resumed),
+        Instant.ofEpochMilli(resumed.when().date().minus(outage).toEpochMilli()),
+        What.SUSPENDED.word(),
+        false,
+        textOf(resumed),
+        null,
+        null,
+        new Failover.End(nodeOf(resumed), epochOf(resumed), outage),
+        List.of(),
+        1,
+        false,
+        resumed.by().start() * EVENTS_PER_RUN + resumed.number());
   }
 
   /** An epoch whose beginning is not known is taken to have had one. */
@@ -198,7 +223,9 @@ public final class FailoverAssembly {
     Told over = ending.of(What.RELEASED, What.LAPSED).first();
     Told fault = fault();
     Cause cause = cause(over, fault);
-    Moment began = began(cause, fault);
+    Told suspended = suspension(until);
+    Moment began =
+        suspended == null ? began(cause, fault) : began(cause, fault).min(lastSign(suspended));
     RecentEvents attempts =
         events.where(
             told ->
@@ -208,6 +235,9 @@ public final class FailoverAssembly {
     RecentEvents meanwhile = cluster.between(began, until);
     Told noticed =
         meanwhile.of(What.SILENT, What.LEADER_LOST, What.DAEMON_GONE).about(from).first();
+    if (suspended != null) {
+      steps.suspension(suspended, ending);
+    }
     steps.loss(from, cause, noticed, cause == Cause.SERVICE_FAILED ? fault : null, ending);
     steps.election(meanwhile);
     steps.succession(over, attempts, events.between(began, until));
@@ -232,16 +262,17 @@ public final class FailoverAssembly {
             + (cause == Cause.RANKING_CHECK ? failingChecks() : "")
             + (order == null ? "" : " (koi " + ordered.code() + ")")
             + (ending.coded(Cause.LEASE_LOST.word()).first() != null && cause == Cause.NODE_LOST
-                ? ". It was running, but reached no quorum and demoted itself."
+                ? ". It was running, but reached no quorum and "
+                    + (suspended == null ? "demoted itself." : "was suspended.")
                 : ".")
             + (pause.isZero() ? "" : " Its daemon did not run for " + English.millis(pause) + ".")
             + loss(attempts);
     Failover.End end = null;
     if (promoted != null) {
-      Told demoting = ending.of(What.DEMOTING).first();
-      boolean served = demoting != null && over != null && demoting.at().isBefore(over.at());
+      Told stopped = suspended == null ? ending.of(What.DEMOTING).first() : suspended;
+      boolean served = stopped != null && over != null && lastSign(stopped).isBefore(over.at());
       boolean hung = cause == Cause.DAEMON_LOST || !pause.isZero();
-      Moment lost = served && demoting != null && fault == null && !hung ? demoting.at() : began;
+      Moment lost = served && stopped != null && fault == null && !hung ? lastSign(stopped) : began;
       end =
           new Failover.End(
               nodeOf(promoted), epochOf(promoted), atLeastZero(promoted.at().since(lost)));
@@ -297,6 +328,24 @@ public final class FailoverAssembly {
         true);
   }
 
+  /** The suspension from which the old master did not resume; null if none began in time. */
+  private @Nullable Told suspension(@Nullable Moment until) {
+    RecentEvents own = events.in(epoch);
+    Told last = own.of(What.SUSPENDED).last();
+    return last == null
+            || (until != null && until.isBefore(last.at()))
+            || own.of(What.RESUMED).between(last.at(), null).first() != null
+        ? null
+        : last;
+  }
+
+  /** Not before the old master last began to serve: what is older belongs to an earlier outage. */
+  private Moment sinceServing(Moment earliest) {
+    Told serving =
+        events.in(epoch).of(What.PROMOTED, What.RESUMED).between(earliest, first.at()).last();
+    return serving == null ? earliest : serving.at();
+  }
+
   private boolean daemonStoppedSince(Told since) {
     return ending.of(What.RELEASED).coded(Cause.STOP.word()).first() != null
         || cluster.toldBy(from).of(What.STOPS).between(since.at(), first.at()).first() != null;
@@ -307,7 +356,12 @@ public final class FailoverAssembly {
     if (cause != Cause.NODE_LOST && cause != Cause.DAEMON_LOST && cause != Cause.LEASE_LOST) {
       return Duration.ZERO;
     }
-    return cluster.toldBy(from).of(What.PAUSED).between(began.minus(AT_ONCE), null).all().stream()
+    return cluster
+        .toldBy(from)
+        .of(What.PAUSED)
+        .between(sinceServing(began.minus(AT_ONCE)), null)
+        .all()
+        .stream()
         .filter(told -> lastSign(told).isBefore(first.at()))
         .map(told -> told.happening().detail().silence())
         .max(Comparator.naturalOrder())
@@ -327,6 +381,7 @@ public final class FailoverAssembly {
   private boolean isStartObserved(@Nullable Told fault) {
     Told lapsed = ending.of(What.LAPSED).first();
     return fault != null
+        || suspension(first.at()) != null
         || ending.of(What.RECALLED, What.DEMOTING).first() != null
         || (lapsed != null && !countsFromElection(lapsed))
         || before().of(What.SILENT, What.LEADER_LOST, What.DAEMON_GONE).first() != null;
@@ -340,7 +395,7 @@ public final class FailoverAssembly {
 
   /** What was told about the old master shortly before its epoch ended. */
   private RecentEvents before() {
-    return cluster.about(from).between(first.at().minus(LOOK_BACK), first.at());
+    return cluster.about(from).between(sinceServing(first.at().minus(LOOK_BACK)), first.at());
   }
 
   private static Moment lastSign(Told told) {
@@ -414,7 +469,7 @@ public final class FailoverAssembly {
       Told noticed = before.of(What.SILENT, What.LEADER_LOST, What.DAEMON_GONE).last();
       began = noticed == null ? began : began.min(lastSign(noticed));
     }
-    return sign == null ? began : began.min(lastSign(sign));
+    return sinceServing(sign == null ? began : began.min(lastSign(sign)));
   }
 
   /** The latest order that can have caused it. A drain stays in force, so it may be old. */

@@ -14,13 +14,17 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest failovers, newest first.
+ * The latest failovers and suspensions, newest first.
  *
  * @param entries at most {@value #MOST}
  */
 public record FailoverHistory(List<Failover> entries) {
 
   public static final int MOST = 500;
+
+  /** So that an unsteady network does not push the changes of master out. */
+  private static final int MAX_SUSPENSIONS = 100;
+
   public static final FailoverHistory EMPTY = new FailoverHistory(List.of());
 
   public FailoverHistory {
@@ -36,6 +40,7 @@ public record FailoverHistory(List<Failover> entries) {
     }
     List<Failover> all = new ArrayList<>(byId.values());
     all.sort(Comparator.comparing(Failover::began).thenComparing(Failover::ended).reversed());
+    all.removeAll(all.stream().filter(Failover::isSuspension).skip(MAX_SUSPENSIONS).toList());
     return new FailoverHistory(all.subList(0, Math.min(MOST, all.size())));
   }
 
@@ -43,7 +48,10 @@ public record FailoverHistory(List<Failover> entries) {
   public @Nullable Instant promotion(GroupName group, Epoch epoch) {
     for (Failover entry : entries) {
       Failover.End end = entry.end();
-      if (end != null && end.epoch().equals(epoch) && entry.group().equals(group)) {
+      if (end != null
+          && end.epoch().equals(epoch)
+          && entry.group().equals(group)
+          && !entry.isSuspension()) {
         // The outage of a planned move begins later than the move does.
         Duration took = end.outage();
         for (Failover.Step step : entry.steps()) {
@@ -56,7 +64,10 @@ public record FailoverHistory(List<Failover> entries) {
     return null;
   }
 
+  /** The changes of master of one group. */
   public List<Failover> of(GroupName group) {
-    return entries.stream().filter(entry -> entry.group().equals(group)).toList();
+    return entries.stream()
+        .filter(entry -> entry.group().equals(group) && !entry.isSuspension())
+        .toList();
   }
 }

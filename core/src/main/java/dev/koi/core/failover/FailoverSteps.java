@@ -76,6 +76,12 @@ final class FailoverSteps {
     }
   }
 
+  /** The old master was suspended until it gave up. */
+  void suspension(Told suspended, RecentEvents ending) {
+    Told end = ending.of(What.DEMOTING, What.CUT, What.RELEASED, What.LAPSED).first();
+    add("suspension", nodeOf(suspended), suspended, end, false);
+  }
+
   /** The election of a leader, if one was needed meanwhile. */
   void election(RecentEvents cluster) {
     Told won = cluster.of(What.LEADER).last();

@@ -9,7 +9,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One change of master: from the end of an epoch to the next promotion.
+ * One change of master: from the end of an epoch to the next promotion. The history also keeps a
+ * suspension in this form, which ends with the same master and epoch.
  *
  * @param ended the epoch of the old master
  * @param cause the word of a {@code Cause}; another version may know more
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param evidence from how many events it was assembled
  * @param startUnobserved nobody saw the old master go, so it may have begun long before {@code
  *     began}
+ * @param suspension tells the suspensions of one epoch apart; 0 for a change of master
  */
 public record Failover(
     GroupName group,
@@ -32,7 +34,8 @@ public record Failover(
     @Nullable End end,
     List<Step> steps,
     int evidence,
-    boolean startUnobserved) {
+    boolean startUnobserved,
+    long suspension) {
 
   /** With the limits on texts, an entry fits into one message. */
   public static final int MOST_STEPS = 32;
@@ -43,6 +46,42 @@ public record Failover(
       kept.subList(MOST_STEPS / 2, kept.size() - MOST_STEPS / 2).clear();
     }
     steps = List.copyOf(kept);
+  }
+
+  /** A change of master. */
+  public Failover(
+      GroupName group,
+      Epoch ended,
+      String from,
+      Instant began,
+      String cause,
+      boolean planned,
+      String why,
+      @Nullable String by,
+      @Nullable String reason,
+      @Nullable End end,
+      List<Step> steps,
+      int evidence,
+      boolean startUnobserved) {
+    this(
+        group,
+        ended,
+        from,
+        began,
+        cause,
+        planned,
+        why,
+        by,
+        reason,
+        end,
+        steps,
+        evidence,
+        startUnobserved,
+        0);
+  }
+
+  public boolean isSuspension() {
+    return suspension != 0;
   }
 
   /** The new master, and for how long there was none. */
@@ -64,7 +103,7 @@ public record Failover(
 
   /** The same on every node. */
   public String id() {
-    return group + "-" + ended;
+    return group + "-" + ended + (isSuspension() ? "-" + Long.toUnsignedString(suspension) : "");
   }
 
   /**
@@ -83,7 +122,7 @@ public record Failover(
 
   /** Equal for the versions of which neither is better. */
   public long digest() {
-    long name = group.text().hashCode() * 0x9E3779B97F4A7C15L;
+    long name = (group.text().hashCode() + (suspension << 32)) * 0x9E3779B97F4A7C15L;
     return ((name + ended.number()) * 1_000_003 + (end == null ? 0 : end.epoch().number())) * 1_009
         + evidence;
   }

@@ -10,6 +10,11 @@ public record Held(Epoch epoch, Timing timing, Phase phase, Continuity continuit
     this(epoch, timing, phase, Continuity.STEADY);
   }
 
+  /** Whether it is promoted and does not serve, but may still resume. */
+  public boolean isSuspended() {
+    return phase == Phase.PROMOTED && continuity == Continuity.SUSPENDED;
+  }
+
   /** Whether a suspension has interrupted the master (SAFETY S7). */
   public enum Continuity {
     STEADY,

@@ -18,6 +18,16 @@ public sealed interface HolderReason extends Reason {
   /** All services are promoted. */
   record IsMaster(GroupName group, Epoch epoch, Duration after) implements HolderReason {}
 
+  /**
+   * Its lease has lapsed, and it serves nothing until that is renewed (SAFETY S3).
+   *
+   * @param paused for how long the daemon had stood still when it noticed; zero if it had not
+   */
+  record Suspended(GroupName group, Epoch epoch, Duration paused) implements HolderReason {}
+
+  /** It serves again, with its addresses. */
+  record Resumed(GroupName group, Epoch epoch, Duration after) implements HolderReason {}
+
   /** It is given up, so what is promoted is demoted. */
   record Demotes(GroupName group, Epoch epoch, GiveUp why) implements HolderReason {}
 

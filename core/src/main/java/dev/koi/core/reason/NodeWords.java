@@ -46,6 +46,10 @@ final class NodeWords {
     return reason.group() + ": " + switch (reason) {
       case HolderReason.Promotes p -> "promoting, epoch " + p.epoch();
       case HolderReason.IsMaster m -> "master after " + time(m.after()) + ", epoch " + m.epoch();
+      case HolderReason.Suspended s ->
+          "suspended, epoch " + s.epoch() + ": " + why(GiveUp.LAPSED)
+              + (s.paused().isZero() ? "" : "; this daemon did not run for " + time(s.paused()));
+      case HolderReason.Resumed r -> "resumed after " + time(r.after()) + ", epoch " + r.epoch();
       case HolderReason.Demotes d -> "demoting, epoch " + d.epoch() + ": " + why(d.why());
       case HolderReason.HasDemoted d -> "demoted after " + time(d.after()) + ", epoch " + d.epoch();
       case HolderReason.Revoked r ->

@@ -29,6 +29,22 @@ class CourseTest {
   private final List<HolderReason> told = new ArrayList<>();
 
   @Test
+  void aSuspensionIsToldOnceAndIncludesThePauseThatHidIt() {
+    at(0, Phase.PROMOTED, null);
+    told.clear();
+    Duration pause = Duration.ofSeconds(3);
+    Held held = new Held(EPOCH, Profile.NORMAL.lease(), Phase.PROMOTED, Held.Continuity.SUSPENDED);
+    at(5_000, new Course.Hold(held, null, pause));
+    at(5_100, new Course.Hold(held, null, pause));
+    at(5_200, Phase.PROMOTED, null);
+    at(5_300, Phase.PROMOTED, null);
+    assertThat(told)
+        .containsExactly(
+            new HolderReason.Suspended(GROUP, EPOCH, pause),
+            new HolderReason.Resumed(GROUP, EPOCH, Duration.ofMillis(3_200)));
+  }
+
+  @Test
   void eachStepIsToldOnceWithItsTime() {
     at(0, Phase.GRANTED, null);
     at(10, Phase.PROMOTING, null);
@@ -66,8 +82,11 @@ class CourseTest {
 
   private void at(long millis, @Nullable Phase phase, @Nullable GiveUp why) {
     Held held = phase == null ? null : new Held(EPOCH, Profile.NORMAL.lease(), phase);
-    Course.Step step =
-        Course.step(GROUP, course, new Course.Hold(held, why), Moment.ofMillis(millis));
+    at(millis, new Course.Hold(held, why));
+  }
+
+  private void at(long millis, Course.Hold hold) {
+    Course.Step step = Course.step(GROUP, course, hold, Moment.ofMillis(millis));
     course = step.next();
     told.addAll(step.reasons());
   }

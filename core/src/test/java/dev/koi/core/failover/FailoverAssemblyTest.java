@@ -39,6 +39,42 @@ class FailoverAssemblyTest {
       """;
 
   @Test
+  void eachSuspensionIsAnEntryAndNoChangeOfMaster() {
+    FailoverHistory history =
+        FailoverHistory.EMPTY.with(
+            assemble(A_IS_MASTER + "2000 a resumed 1 took=500\n4000 a resumed 1 took=700"));
+    assertThat(history.entries())
+        .extracting(FailoverAssemblyTest::summary)
+        .containsExactly("suspended at 3300: a to a in 700", "suspended at 1500: a to a in 500");
+    assertThat(history.entries()).extracting(Failover::digest).doesNotHaveDuplicates();
+    assertThat(history.of(Cast.DB)).isEmpty();
+    assertThat(history.promotion(Cast.DB, new Epoch(1))).isNull();
+  }
+
+  @Test
+  void aFailoverCountsFromASuspensionUnlessTheMasterResumed() {
+    String end = "10500 a demoting 1 code=lease-lost\n10900 c released 1 a\n" + B_TAKES_OVER;
+    Failover failover = failover("2000 a suspended 1\n" + end);
+    assertThat(summary(failover)).isEqualTo("lease-lost at 2000: a to b in 9100");
+    assertThat(steps(failover)).startsWith("suspension a 0+8500 <suspended>");
+    assertThat(summary(assemble("2000 a suspended 1\n3000 a resumed 1\n" + end).getFirst()))
+        .isEqualTo("lease-lost at 10500: a to b in 600");
+  }
+
+  @Test
+  void aSilenceBeforeTheMasterLastBeganToServeBelongsToAnEarlierOutage() {
+    for (String serves : List.of("promoted", "resumed")) {
+      String events =
+          "1000 b leader-lost a\n5000 a "
+              + serves
+              + " 1\n"
+              + "10000 c leader\n10900 c lapsed 1 a silence=900\n";
+      assertThat(summary(assemble(events + B_TAKES_OVER).getFirst()))
+          .isEqualTo("node-lost at 10000: a to b in at least 1100");
+    }
+  }
+
+  @Test
   void aMoveNamesItsOrderAndHasNoMasterFromTheDemotionOn() {
     Failover move = failover(MOVE);
     assertThat(summary(move)).isEqualTo("move at 10000: a to b in 330");

@@ -225,7 +225,7 @@ public final class Daemon implements Handler {
       node.problemEvents.step(now);
     }
     node.reporting.send(electors(now), node.self.heartbeat(), now);
-    node.onlooker.step(ownReport(now), now);
+    node.onlooker.step(ownReport(now), node.delays.recentPause(now), now);
     List<Peer> electors = electors(now);
     node.telling.step(electors, now);
     if (node.reporting.isPending(electors)

@@ -147,18 +147,14 @@ public final class DelayRecorder {
     }
   }
 
-  /** A renewal of this lease was answered. */
+  /**
+   * A renewal of this lease was answered. A suspended master gets one after its lease has lapsed.
+   */
   public void renewed(GroupName group, RunnerLease before, Moment now) {
     Moment answered = before.answered();
     if (answered != null && !before.ended() && !before.isDisarmed()) {
       Duration age = now.heldSince(answered);
-      Duration soft = before.timing().soft();
-      aged(
-          group,
-          before.timing(),
-          age.compareTo(soft) < 0 ? age : soft.minusMillis(1),
-          answered,
-          now);
+      aged(group, before.timing(), age, answered, now);
     }
   }
 
@@ -217,8 +213,13 @@ public final class DelayRecorder {
    * earlier pause explains nothing: the wait went on after it.
    */
   private Duration awake(Duration time, Moment now) {
+    return time.minus(recentPause(now));
+  }
+
+  /** The pause of this daemon that has just ended; zero if there was none. */
+  public Duration recentPause(Moment now) {
     boolean catchingUp = now.since(resumed).compareTo(CATCHING_UP) <= 0;
-    return catchingUp ? time.minus(resumed.since(pauseBegan)) : time;
+    return catchingUp ? resumed.since(pauseBegan) : Duration.ZERO;
   }
 
   private void record(Kind kind, String about, Duration took) {

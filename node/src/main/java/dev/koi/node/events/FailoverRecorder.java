@@ -158,6 +158,7 @@ public final class FailoverRecorder {
     for (GroupName group : changed) {
       List<Told> events = ofGroups.getOrDefault(group, new ArrayList<>());
       found.addAll(FailoverAssembly.of(group, events, ofCluster, history.of(group)));
+      forgetEarlierSuspensions(events);
       trim(events);
     }
     changed.clear();
@@ -181,6 +182,20 @@ public final class FailoverRecorder {
       FailoverHistory next = history.with(entries);
       unsaved |= !next.equals(history);
       history = next;
+    }
+  }
+
+  /** They are in the history by now, and one epoch can have any number of them. */
+  private static void forgetEarlierSuspensions(List<Told> events) {
+    Set<String> kinds = Set.of(What.SUSPENDED.word(), What.RESUMED.word());
+    for (Told resumed : List.copyOf(events)) {
+      if (resumed.happening().what().equals(What.RESUMED.word())) {
+        events.removeIf(
+            told ->
+                kinds.contains(told.happening().what())
+                    && told.happening().subject().equals(resumed.happening().subject())
+                    && told.at().isBefore(resumed.at()));
+      }
     }
   }
 

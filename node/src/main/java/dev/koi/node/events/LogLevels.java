@@ -77,6 +77,8 @@ final class LogLevels {
             case UNFIT, LAPSED, REVOKED -> Level.WARN;
           };
       case HolderReason.Revoked _, HolderReason.GuardsDemoted _ -> Level.WARN;
+      case HolderReason.Suspended _ -> Level.WARN;
+      case HolderReason.Resumed _ -> Level.INFO;
       case HolderReason.GuardsFailed _ -> Level.ERROR;
       case HolderReason.Promotes _, HolderReason.IsMaster _, HolderReason.HasDemoted _ ->
           Level.INFO;

@@ -68,11 +68,22 @@ public final class Metrics {
           "koi_failover_outage_seconds_total",
           "The time without a master in those changes.",
           "group");
+  private final Counter suspensions =
+      counter(
+          "koi_suspensions_total",
+          "Suspensions after which the master resumed, since this daemon started.",
+          "group");
+  private final Counter suspendedTime =
+      counter(
+          "koi_suspension_seconds_total",
+          "The time without a master in those suspensions.",
+          "group");
   private final SequencedSet<String> countedFailovers = new LinkedHashSet<>();
+  private final SequencedSet<String> countedSuspensions = new LinkedHashSet<>();
   private final Set<String> timedGroups = new HashSet<>();
   private final Instant started = Instant.now();
 
-  /** Counts each failover of the history once, when it has ended. */
+  /** Counts each failover and suspension of the history once, when it has ended. */
   public void record(FailoversView history) {
     for (FailoversView.Failover failover : history.failovers().reversed()) {
       Long millis = failover.outageMillis();
@@ -85,8 +96,19 @@ public final class Metrics {
         outages.labelValues(failover.group()).inc(Math.max(0, millis) / 1e3);
       }
     }
-    while (countedFailovers.size() > 2 * ExplainRequest.MOST) {
-      countedFailovers.removeFirst();
+    for (FailoversView.Suspension suspension : history.suspensions().reversed()) {
+      if (suspension.began().plusMillis(suspension.outageMillis()).isAfter(started)
+          && countedSuspensions.add(suspension.id())) {
+        suspensions.labelValues(suspension.group()).inc();
+        suspendedTime
+            .labelValues(suspension.group())
+            .inc(Math.max(0, suspension.outageMillis()) / 1e3);
+      }
+    }
+    for (SequencedSet<String> counted : List.of(countedFailovers, countedSuspensions)) {
+      while (counted.size() > 2 * ExplainRequest.MOST) {
+        counted.removeFirst();
+      }
     }
   }
 
@@ -112,6 +134,8 @@ public final class Metrics {
     timedGroups.retainAll(groups);
     scripts.removeIf(labels -> !groups.contains(labels.getFirst()));
     failovers.removeIf(labels -> !groups.contains(labels.getFirst()));
+    suspensions.removeIf(labels -> !groups.contains(labels.getFirst()));
+    suspendedTime.removeIf(labels -> !groups.contains(labels.getFirst()));
     outages.removeIf(labels -> !groups.contains(labels.getFirst()));
   }
 
@@ -119,7 +143,9 @@ public final class Metrics {
   public byte[] text(
       String node, StatusView status, List<LeaseView> leases, List<LossView> losses, Instant now) {
     retain(status.groups().stream().map(group -> group.name()).collect(Collectors.toSet()));
-    status.groups().forEach(group -> outages.initLabelValues(group.name()));
+    for (Counter counter : List.of(outages, suspensions, suspendedTime)) {
+      status.groups().forEach(group -> counter.initLabelValues(group.name()));
+    }
     MetricSnapshots.Builder all = MetricSnapshots.builder();
     snapshots().forEach(all::metricSnapshot);
     new StateGauges(node, status, leases, losses, now).snapshots().forEach(all::metricSnapshot);

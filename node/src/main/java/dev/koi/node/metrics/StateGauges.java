@@ -125,6 +125,11 @@ final class StateGauges {
     Instant since = group.since();
     setMaster(group.name(), false);
     set("group_has_master", "Whether the group is promoted on some node.", of(promoted), name);
+    set(
+        "group_suspended",
+        "Whether the group's master reports that it is suspended.",
+        of(group.suspended()),
+        name);
     set("group_epoch", "The epoch of the group's last grant.", epoch == null ? 0 : epoch, name);
     set("group_standbys", "Nodes that could take the group over.", group.standbys(), name);
     set("group_paused", "Whether the group is in maintenance or manual mode.", of(held), name);

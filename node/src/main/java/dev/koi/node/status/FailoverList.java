@@ -1,6 +1,7 @@
 package dev.koi.node.status;
 
 import dev.koi.core.message.Failover;
+import dev.koi.core.status.Groups;
 import dev.koi.node.events.FailoverRecorder;
 import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.FailoversView;
@@ -13,20 +14,41 @@ public record FailoverList(ClusterView cluster, FailoverRecorder recorder) {
 
   public Response response(Request request) {
     Integer last = request.explain() == null ? null : request.explain().last();
-    List<FailoversView.Failover> found =
+    int limit = last == null ? ExplainRequest.USUAL : last;
+    List<Failover> found =
         recorder.history().entries().stream()
             .filter(
                 entry -> request.group() == null || entry.group().text().equals(request.group()))
-            .limit(last == null ? ExplainRequest.USUAL : last)
-            .map(FailoverList::view)
+            .toList();
+    List<FailoversView.Failover> failovers =
+        found.stream()
+            .filter(entry -> !entry.isSuspension())
+            .limit(limit)
+            .map(this::failover)
+            .toList();
+    List<FailoversView.Suspension> suspensions =
+        found.stream()
+            .filter(Failover::isSuspension)
+            .limit(limit)
+            .map(FailoverList::suspension)
             .toList();
     Response unknown = found.isEmpty() ? GroupNames.unknown(cluster, request) : null;
     return unknown == null
-        ? Response.failovers(new FailoversView(FailoversView.VERSION, found))
+        ? Response.failovers(new FailoversView(FailoversView.VERSION, failovers, suspensions))
         : unknown;
   }
 
-  private static FailoversView.Failover view(Failover failover) {
+  private static FailoversView.Suspension suspension(Failover entry) {
+    Failover.End end = entry.end();
+    return new FailoversView.Suspension(
+        entry.id(),
+        entry.group().text(),
+        entry.from(),
+        entry.began(),
+        end == null ? 0 : end.outage().toMillis());
+  }
+
+  private FailoversView.Failover failover(Failover failover) {
     Failover.End end = failover.end();
     return new FailoversView.Failover(
         failover.id(),
@@ -42,7 +64,8 @@ public record FailoverList(ClusterView cluster, FailoverRecorder recorder) {
         failover.by(),
         failover.reason(),
         failover.steps().stream().map(FailoverList::view).toList(),
-        failover.startUnobserved());
+        failover.startUnobserved(),
+        end == null && !Groups.inUse(cluster.agreed(), cluster.heard()).contains(failover.group()));
   }
 
   private static FailoversView.Step view(Failover.Step step) {

@@ -92,7 +92,9 @@ final class GroupViews {
         failures,
         standbys,
         ReplicaViews.of(cluster, name, phase, now),
-        holder == null ? null : cluster.nameOf(holder.node()).text());
+        holder == null ? null : cluster.nameOf(holder.node()).text(),
+        null,
+        PhaseTracker.isSuspended(cluster, name, now));
   }
 
   /** Null for null: no maintenance. */

@@ -51,11 +51,15 @@ public final class Onlooker {
     this.heartbeats = heartbeats;
   }
 
-  /** Looks around, after an event in which this node said this of itself. */
+  /**
+   * Looks around, after an event in which this node said this of itself.
+   *
+   * @param paused see {@link Course.Hold}
+   */
   @SuppressWarnings("ReferenceEquality") // the list is replaced when a group changes
-  public void step(Report own, Moment now) {
+  public void step(Report own, Duration paused, Moment now) {
     if (own.groups() != followed || demoting) {
-      follow(own.groups(), now);
+      follow(own.groups(), paused, now);
     }
     if (heartbeats.wasSentAt(now) && rollCalls.tryStart(state.heard().peers().size(), now)) {
       callTheRoll(now);
@@ -72,13 +76,13 @@ public final class Onlooker {
     }
   }
 
-  private void follow(List<GroupReport> groups, Moment now) {
+  private void follow(List<GroupReport> groups, Duration paused, Moment now) {
     followed = groups;
     demoting = false;
     for (GroupReport group : groups) {
       demoting |= group.held() != null && group.held().phase() == Held.Phase.DEMOTING;
       GroupName name = group.group();
-      Course.Hold hold = new Course.Hold(group.held(), givingUp.apply(name));
+      Course.Hold hold = new Course.Hold(group.held(), givingUp.apply(name), paused);
       Course.Step step = Course.step(name, courses.get(name), hold, now);
       if (step.next() == null) {
         courses.remove(name);

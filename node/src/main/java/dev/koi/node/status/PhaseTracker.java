@@ -142,10 +142,21 @@ final class PhaseTracker {
     return switch (held.phase()) {
       case GRANTED -> Phase.GRANTED;
       case PROMOTING -> isLeaseOver(name, at) ? Phase.WAITING : Phase.PROMOTING;
-      case PROMOTED -> isLeaseOver(name, at) ? Phase.WAITING : Phase.PROMOTED;
+      case PROMOTED -> held.isSuspended() || isLeaseOver(name, at) ? Phase.WAITING : Phase.PROMOTED;
       case DEMOTING -> Phase.DEMOTING;
       case UNCONFIRMED -> Phase.WAITING;
     };
+  }
+
+  /** Whether the holder is heard, and reports a suspension of the agreed epoch. */
+  static boolean isSuspended(ClusterView cluster, GroupName name, Moment now) {
+    GroupState state = cluster.agreed().group(name);
+    Holder holder = state.holder();
+    Peer peer = holder == null ? null : cluster.heard().peer(holder.incarnation());
+    GroupReport report =
+        peer != null && peer.isFresh(now, cluster.self().patience()) ? peer.group(name) : null;
+    Held held = report == null ? null : report.held();
+    return held != null && held.epoch().equals(state.epoch()) && held.isSuspended();
   }
 
   /** The holder's last report may be older than the end of its lease. Only the leader can tell. */

@@ -172,6 +172,15 @@ public final class StatusBuilder {
     NodeId leader = cluster.leader();
     Peer me = heard().peer(self().id());
     var configuration = self().configuration();
+    List<NodeState> states = new ArrayList<>();
+    List<String> suspended = new ArrayList<>();
+    for (GroupReport report : me == null ? List.<GroupReport>of() : Groups.reports(me)) {
+      boolean isSuspended = report.held() != null && report.held().isSuspended();
+      states.add(isSuspended ? NodeState.LIVE : report.state());
+      if (isSuspended) {
+        suspended.add(report.group().text());
+      }
+    }
     return new LocalView(
         LocalView.VERSION,
         self().id().toString(),
@@ -182,9 +191,7 @@ public final class StatusBuilder {
         configuration.node().elector(),
         clock.wall().minus(now.since(self().began())).truncatedTo(ChronoUnit.SECONDS),
         self().settings().version(),
-        me == null
-            ? NodeState.OTHER
-            : state(me, Groups.reports(me).stream().map(GroupReport::state).toList(), now),
+        me == null ? NodeState.OTHER : state(me, states, now),
         configuration.cluster().id(),
         leader == null ? null : cluster.nameOf(leader).text(),
         configuration.cluster().hasStore()
@@ -192,7 +199,8 @@ public final class StatusBuilder {
             : configuration.cluster().quorum(),
         electors(now).heard(),
         heard().peers().values().stream().map(p -> p.card().name().text()).sorted().toList(),
-        null);
+        null,
+        suspended);
   }
 
   /** The leader's answer to a status that was asked here, with what only this node knows. */

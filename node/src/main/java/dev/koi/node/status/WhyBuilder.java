@@ -181,8 +181,13 @@ public final class WhyBuilder {
               "No other node could take over if " + node + " failed",
               "make a standby eligible; the list of nodes says what each one lacks"));
     }
+    boolean suspended = PhaseTracker.isSuspended(cluster, name, at.now());
+    String summary =
+        suspended
+            ? "No master: " + node + " is suspended until its lease is renewed."
+            : held(name, state, node, phase);
     String master = phase == Held.Phase.PROMOTED ? node : null;
-    return new WhyView.Group(name.text(), master, held(name, state, node, phase), nodes, blockers);
+    return new WhyView.Group(name.text(), master, summary, nodes, blockers);
   }
 
   private String held(GroupName name, GroupState state, String node, Held.@Nullable Phase phase) {
@@ -212,7 +217,7 @@ public final class WhyBuilder {
     if (held == null || !held.epoch().equals(state.epoch())) {
       return null;
     }
-    boolean over = state.fencing() || Elector.isLeaseOver(at, name);
+    boolean over = state.fencing() || held.isSuspended() || Elector.isLeaseOver(at, name);
     return over && held.phase() == Held.Phase.PROMOTED ? null : held.phase();
   }
 

@@ -31,6 +31,11 @@ class DelayRecorderTest implements Clock, HistoryFile {
   private @Nullable String failure;
 
   @Test
+  void aLeaseThatIsRenewedAfterItsLapseCountsWithItsWholeAge() {
+    assertThat(renewalAfter(20_000, 0, 0)).contains("lease 20000");
+  }
+
+  @Test
   void aSleepIsNoPauseButALateWakeAndASlowEventAre() {
     DelayRecorder recorder = started();
     recorder.sleeps(now().plus(Duration.ofSeconds(1)), now());

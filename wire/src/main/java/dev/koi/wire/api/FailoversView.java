@@ -9,15 +9,37 @@ import org.jspecify.annotations.Nullable;
  * The latest changes of master, newest first: {@code koi failovers -o json}.
  *
  * @param version of this format: {@value #VERSION}
+ * @param suspensions the latest ones after which the same master resumed, newest first
  */
 @Json
-public record FailoversView(int version, List<Failover> failovers) {
+public record FailoversView(int version, List<Failover> failovers, List<Suspension> suspensions) {
 
   public static final int VERSION = 1;
 
   public FailoversView {
     Checks.version(version, VERSION);
     failovers = Checks.list(failovers, "failovers");
+    suspensions = Checks.laterList(suspensions, "suspensions");
+  }
+
+  /**
+   * A master was suspended, and resumed.
+   *
+   * @param id the same on every node
+   * @param group the group's name
+   * @param node the master
+   * @param began when it stopped serving
+   * @param outageMillis for how long it did not serve
+   */
+  @Json
+  public record Suspension(String id, String group, String node, Instant began, long outageMillis) {
+
+    public Suspension {
+      Checks.present(id, "id");
+      Checks.present(group, "group");
+      Checks.present(node, "node");
+      Checks.present(began, "began");
+    }
   }
 
   /**
@@ -35,6 +57,8 @@ public record FailoversView(int version, List<Failover> failovers) {
    * @param reason the {@code --reason} of that order
    * @param outageIsMinimum no node that is still running saw the old master go, as after a power
    *     cut of all: the outage began at {@code began} or earlier
+   * @param groupRemoved the group was removed before it had a new master, so the outage is over and
+   *     has no length
    */
   @Json
   public record Failover(
@@ -51,7 +75,8 @@ public record FailoversView(int version, List<Failover> failovers) {
       @Nullable String by,
       @Nullable String reason,
       List<Step> steps,
-      boolean outageIsMinimum) {
+      boolean outageIsMinimum,
+      boolean groupRemoved) {
 
     public Failover {
       Checks.present(id, "id");

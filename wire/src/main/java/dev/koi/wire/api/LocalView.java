@@ -20,6 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param seen how many electors are heard, this node included if it is one
  * @param nodes the names of all nodes that are known, this one included
  * @param lease of the group that the request names, null if it names none
+ * @param suspended the groups that are suspended on this node
  */
 @Json
 public record LocalView(
@@ -38,7 +39,8 @@ public record LocalView(
     int quorum,
     int seen,
     List<String> nodes,
-    @Nullable LeaseView lease) {
+    @Nullable LeaseView lease,
+    List<String> suspended) {
 
   public static final int VERSION = 1;
 
@@ -50,19 +52,20 @@ public record LocalView(
     Checks.present(program, "program");
     Checks.present(state, "state");
     nodes = Checks.list(nodes, "nodes");
+    suspended = Checks.laterList(suspended, "suspended");
   }
 
   /** The same with other names of nodes. */
   public LocalView withNodes(List<String> names) {
     return new LocalView(
         version, uuid, name, port, maintenance, runner, elector, started, program, state, cluster, leader,
-        quorum, seen, names, lease);
+        quorum, seen, names, lease, suspended);
   }
 
   /** The same with the lease of one group. */
   public LocalView with(LeaseView ofGroup) {
     return new LocalView(
         version, uuid, name, port, maintenance, runner, elector, started, program, state, cluster, leader,
-        quorum, seen, nodes, ofGroup);
+        quorum, seen, nodes, ofGroup, suspended);
   }
 }

@@ -269,6 +269,7 @@ public record StatusView(
    * @param lastHolder the node of the last grant until its epoch has ended, even if its lease is no
    *     longer valid. A node that is too old to say names it as {@code master}
    * @param proofs the latest result of a drill for each node and for the backup; null before the first
+   * @param suspended whether {@code lastHolder} reports that it is suspended; the phase is then Waiting
    */
   @Json
   public record Group(
@@ -285,7 +286,8 @@ public record StatusView(
       int standbys,
       @Nullable ReplicationView replication,
       @Nullable String lastHolder,
-      @Nullable List<ProofView> proofs) {
+      @Nullable List<ProofView> proofs,
+      boolean suspended) {
 
     public Group {
       Checks.present(name, "groups.name");
@@ -303,14 +305,14 @@ public record StatusView(
         @Nullable ReplicationView replication, @Nullable String lastHolder) {
       this(
           name, master, epoch, phase, untilMillis, manual, since, candidates, maintenance, failures, standbys,
-          replication, lastHolder, null);
+          replication, lastHolder, null, false);
     }
 
     /** The same with what drills have found. */
     public Group withProofs(@Nullable List<ProofView> found) {
       return new Group(
           name, master, epoch, phase, untilMillis, manual, since, candidates, maintenance, failures, standbys,
-          replication, lastHolder, found);
+          replication, lastHolder, found, suspended);
     }
 
     /** One without maintenance or failures. */

@@ -91,6 +91,7 @@ public final class HistoryCodec {
             .setBy(orEmpty(f.by()))
             .setReason(orEmpty(f.reason()))
             .setEvidence(f.evidence())
+            .setSuspension(f.suspension())
             .setStartUnobserved(f.startUnobserved());
     Failover.End end = f.end();
     if (end != null) {
@@ -127,7 +128,8 @@ public final class HistoryCodec {
                 p.getTo(), new Epoch(p.getEpoch()), Fields.duration(p.getOutageNanos())),
         p.getStepsList().stream().map(HistoryCodec::read).toList(),
         p.getEvidence(),
-        p.getStartUnobserved());
+        p.getStartUnobserved(),
+        p.getSuspension());
   }
 
   private static Failover.Step read(HistoryProto.FailoverStep p) {

@@ -248,7 +248,8 @@ class ApiJsonTest {
         2,
         3,
         List.of("a", "b", "c"),
-        null);
+        null,
+        List.of());
   }
 
   static String golden(String name) throws IOException {

@@ -325,7 +325,10 @@ final class MasterOrders implements OrderType {
     GroupReport report = peer == null ? null : peer.group(group);
     Held held = report == null ? null : report.held();
     boolean promoted =
-        held != null && held.epoch().equals(state.epoch()) && held.phase() == Held.Phase.PROMOTED;
+        held != null
+            && held.epoch().equals(state.epoch())
+            && held.phase() == Held.Phase.PROMOTED
+            && !held.isSuspended();
     return promoted && holder != null ? holder.node() : null;
   }
 }

@@ -16,6 +16,9 @@ export function showFailovers(failovers) {
 function entry(failover, newest) {
   const outage = failover.outageMillis;
   const atLeast = failover.outageIsMinimum ? "at least " : "";
+  const open = failover.groupRemoved
+    ? element("span", { class: "muted" }, "group removed")
+    : element("span", { class: "bad" }, "no master yet");
   const summary = element(
     "summary",
     { "data-focus": `failover ${failover.id}` },
@@ -23,7 +26,7 @@ function entry(failover, newest) {
     element("strong", {}, ` ${failover.group} `),
     `${failover.from ?? "none"} → ${failover.to ?? "none"} `,
     outage === null
-      ? element("span", { class: "bad" }, "no master yet")
+      ? open
       : element("span", { class: "muted" }, `${atLeast}${duration(outage)} without a master`),
   );
   const details = element(

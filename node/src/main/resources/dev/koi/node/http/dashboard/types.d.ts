@@ -79,6 +79,7 @@ interface Failover {
   began: string;
   outageMillis: number | null;
   outageIsMinimum?: boolean;
+  groupRemoved?: boolean;
   why: string;
   by: string | null;
   reason: string | null;
