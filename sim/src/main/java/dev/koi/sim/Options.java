@@ -62,6 +62,7 @@ record Options(
                          gateway: two machines with a gateway as their tiebreak;
                          disk: three machines are fenced by SCSI reservation;
                          handovers: daemons hand over to successors that come in time, late or never;
+                         suspensions: masters are suspended, and then resume or are replaced;
                          rollouts: good and bad revisions of the cluster definition are rolled out
         --store          the replicated store alone: members, their disks, and clients that read and write
         --pair           the store of two machines with the tiebreak manual or fence

@@ -100,6 +100,7 @@ record Shape(
    *
    * @param carrier what the effect of {@code promote} ends with
    * @param replication null unless it is replicated
+   * @param suspendable why it allows a suspension; null if it says nothing about that
    */
   record Service(
       String name,
@@ -107,10 +108,21 @@ record Shape(
       boolean single,
       Set<Action> scripts,
       Carrier carrier,
-      @Nullable Replication replication) {
+      @Nullable Replication replication,
+      @Nullable Suspendable suspendable) {
 
     Service {
       scripts = sorted(Action.class, scripts);
+    }
+
+    Service(
+        String name,
+        @Nullable Integer priority,
+        boolean single,
+        Set<Action> scripts,
+        Carrier carrier,
+        @Nullable Replication replication) {
+      this(name, priority, single, scripts, carrier, replication, null);
     }
 
     Service(String name, @Nullable Integer priority, boolean single, Set<Action> scripts, Carrier carrier) {
@@ -142,6 +154,16 @@ record Shape(
     Replication(int syncReplicas, boolean blocks, boolean syncScript, boolean timelines) {
       this(syncReplicas, blocks, syncScript, timelines, false);
     }
+  }
+
+  /** Why a service allows the suspension of its group (SAFETY S1). */
+  enum Suspendable {
+    /** It is a virtual IP, which the guards remove. */
+    ADDRESS,
+    /** It says {@code suspend true}. */
+    DECLARED,
+    /** It is a database whose status finds its server in the group's trees. */
+    DATABASE,
   }
 
   /** What carries the effect of {@code promote}. */
@@ -193,7 +215,9 @@ record Shape(
     /** A replicated service whose store is in etcd, which restores set back. */
     ETCD_REPLICAS,
     /** Good and bad revisions of the cluster definition are rolled out and taken back. */
-    ROLLOUTS;
+    ROLLOUTS,
+    /** Masters are suspended, and then resume or are replaced. */
+    SUSPENSIONS;
 
     /** As people write it. */
     String word() {
@@ -231,6 +255,7 @@ record Shape(
       case DISK -> DiskPlay.shape(chance);
       case HANDOVERS -> HandoverPlay.shape(chance);
       case ROLLOUTS -> RolloutShape.draw(chance);
+      case SUSPENSIONS -> SuspensionShape.draw(chance);
     };
   }
 

@@ -39,6 +39,11 @@ final class SimGround implements Machine {
   }
 
   @Override
+  public void setFrozen(Scripts.Place tree, boolean frozen) {
+    node.scripts().setFrozen(tree, frozen);
+  }
+
+  @Override
   public boolean isPromoting(GroupName group) {
     return node.scripts().isPromoting(group);
   }

@@ -51,6 +51,11 @@ final class SimLauncher implements Scripts {
       pass(() -> scripts.remove(report -> life.ended(launch.id(), report)));
       return;
     }
+    if (launch.command().equals(List.of(LAUNCHER, "vip", "probe", SimSegment.ADDRESS))) {
+      // It only saves a later promote some time, so it is simulated as one that has proved nothing.
+      pass(() -> life.ended(launch.id(), new Ending.Report(new Ending.Exited(1), List.of())));
+      return;
+    }
     SimProcess.Order order = scripts.order(life, launch);
     if (order.action() == Action.PROMOTE) {
       life.promotes(order);

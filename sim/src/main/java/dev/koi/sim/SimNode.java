@@ -289,6 +289,13 @@ final class SimNode {
     }
   }
 
+  /** The daemon and both guards stand still. */
+  void pauseWithGuards() {
+    pause();
+    strikeGuard(0, false);
+    strikeGuard(1, false);
+  }
+
   /** Daemon and guards go on. */
   void resume() {
     if (life != null) {

@@ -100,7 +100,7 @@ final class SimReplica {
   }
 
   boolean isWritable() {
-    return epoch != 0 && service.isPromoted() && service.isStarted();
+    return epoch != 0 && service.isPromoted() && service.isStarted() && !service.isFrozen();
   }
 
   void write(long number) {
@@ -138,6 +138,7 @@ final class SimReplica {
     return !other.stopping
         && service.isStarted()
         && other.service.isStarted()
+        && !other.service.isFrozen()
         && program.getAsInt() == other.version
         && cluster().isConnected(this, other);
   }
@@ -234,7 +235,10 @@ final class SimReplica {
     if (action.equals("status")) {
       String master = variables.getOrDefault("KOI_MASTER", "");
       boolean detached = !master.isEmpty() && !master.equals(name) && !streams();
-      return exit(code == 91 && detached ? LIVE : code);
+      boolean freezable = service.isStarted() && service.spec().options().isDatabase();
+      return new Ending.Report(
+          new Ending.Exited(code == 91 && detached ? LIVE : code),
+          freezable ? List.of("KOI_FREEZABLE") : List.of());
     }
     if (code != 0) {
       return exit(code);

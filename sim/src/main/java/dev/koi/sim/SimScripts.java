@@ -17,6 +17,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.IntConsumer;
 import java.util.function.Predicate;
@@ -43,6 +44,7 @@ final class SimScripts {
   private final Map<String, List<ServiceSpec>> folders = new HashMap<>();
   private final Map<String, Target> targets = new HashMap<>();
   private final List<SimProcess> processes = new ArrayList<>();
+  private final FrozenTrees frozen = new FrozenTrees();
   private final @Nullable SimLeftover leftover;
   private @Nullable SimReplica replica;
   private long boots;
@@ -52,6 +54,9 @@ final class SimScripts {
   private List<SimProcess> named = List.of();
 
   private @Nullable Ambush ambush;
+
+  /** Whether the removal of a virtual IP fails. */
+  boolean removalFails;
 
   SimScripts(Scene scene, int node, Installation installation, Chance chance) {
     this.scene = scene;
@@ -101,11 +106,17 @@ final class SimScripts {
     return habits;
   }
 
-  /** Whether every service that can be promoted is. */
+  /** Whether every service that can be promoted is, and runs. */
   boolean isMaster() {
     List<SimService> flat = services.stream().filter(s -> s.group().equals(GroupName.DEFAULT)).toList();
     return !flat.isEmpty()
+        && flat.stream().noneMatch(SimService::isFrozen)
         && flat.stream().filter(SimService::isPromotable).allMatch(SimService::isPromoted);
+  }
+
+  boolean isServiceRunning(String service) {
+    return services.stream()
+        .anyMatch(s -> s.isStarted() && !s.isFrozen() && s.spec().name().text().equals(service));
   }
 
   boolean isServicePromoted(String service) {
@@ -167,6 +178,7 @@ final class SimScripts {
     boots++;
     List<SimProcess> all = List.copyOf(processes);
     processes.clear();
+    frozen.remove(_ -> true);
     for (SimProcess process : all) {
       process.scriptEnds();
       process.childrenEnd();
@@ -307,7 +319,7 @@ final class SimScripts {
   // Ending.
 
   private void exit(SimProcess process) {
-    if (!process.runs()) {
+    if (!process.runs() || frozen.defers(process, () -> exit(process))) {
       return;
     }
     int code = process.behaviour().code();
@@ -316,6 +328,9 @@ final class SimScripts {
     if (code == 0 && process.behaviour().lies() && service.bearsLies()) {
       service.isLiedTo();
     } else if (code == 0) {
+      if (action == Action.PROMOTE && service.isAddress() && !service.isPromoted()) {
+        service.begins(process); // it may add the address as its last step, after a removal
+      }
       service.succeeds(action);
       if (action == Action.DEMOTE || action == Action.STOP) {
         endChildren(service, action == Action.STOP);
@@ -372,7 +387,7 @@ final class SimScripts {
   }
 
   private void obey(SimProcess process, Ending ending) {
-    if (process.runs()) {
+    if (process.runs() && !frozen.defers(process, () -> obey(process, ending))) {
       scriptEnds(process, ending);
     }
   }
@@ -441,8 +456,35 @@ final class SimScripts {
     return in(group, place -> place.tree() == Scripts.Tree.PROMOTED).stream().anyMatch(SimProcess::runs);
   }
 
+  boolean isServiceFrozen(String service) {
+    return services.stream().anyMatch(s -> s.isFrozen() && s.spec().name().text().equals(service));
+  }
+
+  boolean hasFrozenTree() {
+    return !frozen.isEmpty();
+  }
+
+  void setFrozen(Scripts.Place tree, boolean freezes) {
+    if (!frozen.set(tree, freezes)) {
+      return;
+    }
+    scene.trace().fold(node, freezes ? "freeze" : "thaw", tree.number().number());
+    say("tree " + tree.tree() + (freezes ? " is frozen" : " is thawed"));
+    if (tree.tree() == Scripts.Tree.PROMOTED) {
+      scene.tally().suspensions += freezes ? 1 : 0;
+      scene.tally().resumptions += freezes ? 0 : 1;
+    }
+    services.forEach(service -> service.updateFrozen(frozen::contains));
+    frozen.takeDeferred().forEach(step -> scene.timeline().after(chance.micros(50, 20_000), step));
+  }
+
   /** Kills all in some of a group's trees; they need a moment to die. */
   void empty(GroupName group, Predicate<Scripts.Place> trees) {
+    frozen.remove(
+        tree ->
+            tree.group().equals(group)
+                && trees.test(tree)
+                && !isAnyoneIn(group, place -> FrozenTrees.isSameTree(place, tree)));
     for (SimProcess process : in(group, trees)) {
       if (process.isDoomed()) {
         continue;
@@ -476,10 +518,28 @@ final class SimScripts {
 
   /** The program that removes the leftover begins; what is returned kills it. */
   Runnable remove(Consumer<Ending.Report> ended) {
-    if (leftover == null) {
-      throw new IllegalStateException("this world has no leftovers");
-    }
-    return leftover.remove(ended);
+    return leftover == null ? removeVirtualIp(ended) : leftover.remove(ended);
+  }
+
+  private Runnable removeVirtualIp(Consumer<Ending.Report> ended) {
+    SimService address =
+        services.stream()
+            .filter(SimService::isAddress)
+            .findFirst()
+            .orElseThrow(() -> new IllegalStateException("this world has no leftovers"));
+    AtomicBoolean killed = new AtomicBoolean();
+    Runnable exit =
+        () -> {
+          if (killed.get()) {
+            return;
+          }
+          if (!removalFails) {
+            address.succeeds(Action.DEMOTE);
+          }
+          ended.accept(new Ending.Report(new Ending.Exited(removalFails ? 1 : 0), List.of()));
+        };
+    scene.timeline().after(chance.micros(500, 20_000), exit);
+    return () -> killed.set(true);
   }
 
   /** A guard's own program. */

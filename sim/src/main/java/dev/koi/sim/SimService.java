@@ -1,5 +1,6 @@
 package dev.koi.sim;
 
+import dev.koi.core.guard.Leftover;
 import dev.koi.core.message.Action;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
@@ -14,13 +15,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One service on one machine, as it really is. It is promoted from the instant at which a promote
  * script begins, since the first thing that this does may be all it takes, until a demote or stop
- * ended with 0, or no process is left that carries the effect, if any does.
+ * ended with 0, or no process is left that carries the effect, if any does. While all of those are
+ * frozen, the oracle does not count it.
  */
 final class SimService {
 
@@ -30,6 +33,7 @@ final class SimService {
   private final ServiceSpec spec;
   private final Set<SimProcess> carriers = new HashSet<>();
   private boolean started;
+  private boolean frozen;
 
   /** It was told to be no master, and what it does not know of still is. */
   private boolean hidden;
@@ -66,7 +70,30 @@ final class SimService {
       plain =
           plain.with(new ServiceOptions(vip, null, Map.of(), null, Map.of(), null, 1, 1, null, List.of()));
     }
-    spec = replication == null ? plain : plain.with(options(replication));
+    plain = replication == null ? plain : plain.with(options(replication));
+    Shape.Suspendable kind = shape.suspendable();
+    spec = kind == null ? plain : plain.with(suspendable(plain.options(), kind));
+  }
+
+  private static ServiceOptions suspendable(ServiceOptions plain, Shape.Suspendable kind) {
+    boolean address = kind == Shape.Suspendable.ADDRESS;
+    ServiceOptions.Replicated replicated = plain.replication();
+    return new ServiceOptions(
+        address ? new ServiceType.Vip(SimSegment.ADDRESS, null, null) : plain.type(),
+        plain.user(),
+        plain.environment(),
+        plain.role(),
+        plain.timeouts(),
+        plain.statusInterval(),
+        plain.fall(),
+        plain.rise(),
+        replicated != null && kind == Shape.Suspendable.DATABASE ? replicated.asDatabase() : replicated,
+        address ? List.of(Leftover.vip(SimSegment.ADDRESS)) : List.of(),
+        plain.settings(),
+        plain.standbyOf(),
+        plain.ranksOnly(),
+        plain.probing(),
+        kind == Shape.Suspendable.DECLARED ? Boolean.TRUE : null);
   }
 
   private static ServiceOptions options(Shape.Replication replication) {
@@ -87,6 +114,28 @@ final class SimService {
 
   boolean isStarted() {
     return started;
+  }
+
+  /** Whether it is a virtual IP that koi removes as a leftover. */
+  boolean isAddress() {
+    return shape.suspendable() == Shape.Suspendable.ADDRESS;
+  }
+
+  boolean isFrozen() {
+    return frozen;
+  }
+
+  /** A tree was frozen or thawed. */
+  void updateFrozen(Predicate<SimProcess> isFrozen) {
+    boolean was = frozen;
+    frozen =
+        shape.carrier() != Shape.Carrier.NONE && !carriers.isEmpty() && carriers.stream().allMatch(isFrozen);
+    if (master != null && frozen && !was) {
+      scene.oracle().demoted(scene.now(), group, master);
+    } else if (master != null && was && !frozen) {
+      scene.oracle().begun(scene.now(), group, master);
+      scene.oracle().promoted(scene.now(), group, master);
+    }
   }
 
   ServiceSpec spec() {
@@ -166,6 +215,7 @@ final class SimService {
       started = false;
     }
     boolean carried = carriers.remove(process) && shape.carrier() != Shape.Carrier.NONE;
+    frozen &= !carriers.isEmpty();
     if (carried && (carriers.isEmpty() || (hidden && !hasEscaped()))) {
       lose();
     }
@@ -174,6 +224,7 @@ final class SimService {
   /** The machine loses power. */
   void powerOff() {
     started = false;
+    frozen = false;
     carriers.clear();
     lose();
   }

@@ -21,6 +21,8 @@ final class Tally {
   long acknowledged;
   long rolledOut;
   long takenBack;
+  long suspensions;
+  long resumptions;
   long violations;
   long overlapsWithoutGuard;
   long overlapsWithNobodyLeft;
@@ -44,6 +46,8 @@ final class Tally {
     trials += other.trials;
     acknowledged += other.acknowledged;
     rolledOut += other.rolledOut;
+    suspensions += other.suspensions;
+    resumptions += other.resumptions;
     takenBack += other.takenBack;
     other.faults.forEach((fault, times) -> faults.merge(fault, times, Long::sum));
     nanos += other.nanos;
@@ -85,6 +89,10 @@ final class Tally {
     if (rolledOut + takenBack > 0) {
       text.append(text.isEmpty() ? "" : ", ").append(rolledOut).append(" roll-outs done, ");
       text.append(takenBack).append(" taken back");
+    }
+    if (suspensions > 0) {
+      text.append(text.isEmpty() ? "" : ", ").append(suspensions).append(" suspensions, ");
+      text.append(resumptions).append(" resumed");
     }
     return text.isEmpty() ? "no faults" : text.toString();
   }

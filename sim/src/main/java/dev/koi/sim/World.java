@@ -60,6 +60,10 @@ final class World {
       play = new HandoverPlay(scene, stage, chance.fork());
       return;
     }
+    if (scenario == Shape.Scenario.SUSPENSIONS) {
+      play = new SuspensionPlay(scene, stage, chance.fork());
+      return;
+    }
     if (scenario == Shape.Scenario.GATEWAY) {
       play = new GatewayPlay(scene, stage, chance.fork());
       return;

@@ -3,6 +3,7 @@ package dev.koi.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.node.daemon.Inspection;
@@ -14,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 
 /**
  * Three simulated electors, some with a replicated service, and clients that write all the time.
@@ -42,9 +44,21 @@ final class ReplicaCluster {
   }
 
   private ReplicaCluster(int dataNodes, Shape.Replication replication, boolean onEtcd) {
+    this(
+        chance -> ReplicaShape.of(dataNodes, 3, replication, Set.of(), chance),
+        onEtcd,
+        FeatureLevel.SUPPORTED);
+  }
+
+  /** The last node supports only this feature level. */
+  ReplicaCluster(Shape shape, int level) {
+    this(_ -> shape, false, level);
+  }
+
+  private ReplicaCluster(Function<Chance, Shape> shapes, boolean onEtcd, int level) {
     Chance chance = new Chance(1);
     etcd = onEtcd ? new SimEtcd(timeline, new Chance(7)) : null;
-    Shape shape = ReplicaShape.of(dataNodes, 3, replication, Set.of(), chance);
+    Shape shape = shapes.apply(chance);
     scene = new Scene(shape, timeline, new Trace(timeline, null), new Tally(), oracle);
     List<SimNode> nodes = new ArrayList<>();
     SimNetwork network = new SimNetwork(scene, chance.fork(), nodes::get);
@@ -56,6 +70,7 @@ final class ReplicaCluster {
     for (int i = 0; i < shape.machines().size(); i++) {
       nodes.add(new SimNode(scene, i, network, maker, chance.fork()));
     }
+    nodes.getLast().installation().install(level);
     stage = new Stage(scene, nodes, network, new Faults(timeline, scene.trace(), null));
     data = new SimReplication(scene, nodes, network, chance.fork());
     data.begin();
@@ -101,10 +116,15 @@ final class ReplicaCluster {
     await("all replicate", this::isWhole);
   }
 
-  private boolean isWhole() {
+  /** As the leader has it; null without one. */
+  ReplicaSet replicaSet() {
     SimNode leader = stage.leader();
     Inspection seen = leader == null ? null : leader.inspect();
-    ReplicaSet set = seen == null ? null : seen.agreed().group(GroupName.DEFAULT).replicas();
+    return seen == null ? null : seen.agreed().group(GroupName.DEFAULT).replicas();
+  }
+
+  private boolean isWhole() {
+    ReplicaSet set = replicaSet();
     return set != null
         && set.master().name().text().equals(master())
         && set.required() > 0

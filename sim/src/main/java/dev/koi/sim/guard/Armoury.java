@@ -1,6 +1,7 @@
 package dev.koi.sim.guard;
 
 import dev.koi.core.guard.GuardPhase;
+import dev.koi.core.lease.Suspension;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
@@ -37,6 +38,7 @@ final class Armoury implements Guards {
     private final boolean[] disarming = new boolean[2];
     private boolean isCut;
     private @Nullable GuardPhase told;
+    private Suspension toldSuspension = Suspension.NONE;
     private Epoch answeredEpoch = Epoch.NONE;
     private Moment answered = Moment.ofNanos(0);
 
@@ -100,6 +102,7 @@ final class Armoury implements Guards {
           what.epoch().equals(slot.answeredEpoch) ? what.answered().max(slot.answered) : what.answered();
       slot.cell.fill(what, t0);
       slot.told = null;
+      slot.toldSuspension = slot.cell.suspension;
     }
     slot.cell.what = what;
     slot.held = what;
@@ -126,6 +129,18 @@ final class Armoury implements Guards {
     if (slot.holds(epoch)) {
       slot.cell.answered = slot.cell.answered.max(answered);
     }
+  }
+
+  @Override
+  public Suspension requestSuspension(
+      GroupName group, Epoch epoch, Suspension.@Nullable Scope permit, boolean resume) {
+    Slot slot = slots.get(group);
+    if (slot == null || !slot.holds(epoch)) {
+      return Suspension.NONE;
+    }
+    slot.cell.suspension = slot.cell.suspension.requested(permit, resume && slot.cell.phase == null);
+    slot.toldSuspension = slot.cell.suspension;
+    return slot.cell.suspension;
   }
 
   @Override
@@ -196,6 +211,7 @@ final class Armoury implements Guards {
     for (Cell cell : board.cells.values()) {
       if (cell.isArmed()) {
         slot(cell.group).held = cell.what;
+        slot(cell.group).toldSuspension = cell.suspension;
       }
     }
   }
@@ -302,6 +318,10 @@ final class Armoury implements Guards {
 
   private void tellPhases() {
     for (Slot slot : slots.values()) {
+      if (slot.held != null && !slot.cell.suspension.equals(slot.toldSuspension)) {
+        slot.toldSuspension = slot.cell.suspension;
+        say(new GuardWord.SuspensionChanged(slot.cell.group));
+      }
       GuardPhase phase = slot.cell.phase;
       if (slot.held != null && phase != null && phase != slot.told) {
         slot.told = phase;

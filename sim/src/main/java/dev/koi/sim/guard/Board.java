@@ -91,6 +91,9 @@ final class Board {
     if (now.heldSince(cell.answered).compareTo(what.timing().soft()) >= 0) {
       return "its lease has lapsed";
     }
+    if (cell.suspension.isActive()) {
+      return "it is suspended";
+    }
     for (int guard = 0; guard < guards.length; guard++) {
       if (!cell.armed[guard].equals(number) || silence(guard, now).compareTo(budget) > 0) {
         return "guard " + guard + " does not guard it";

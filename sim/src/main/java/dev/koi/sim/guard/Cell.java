@@ -1,6 +1,7 @@
 package dev.koi.sim.guard;
 
 import dev.koi.core.guard.GuardPhase;
+import dev.koi.core.lease.Suspension;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
@@ -20,6 +21,11 @@ final class Cell {
 
   /** Null while it is only armed. */
   @Nullable GuardPhase phase;
+
+  Suspension suspension = Suspension.NONE;
+
+  /** The child in the tree {@code freezer}; null if that is empty. */
+  @Nullable Freezer freezer;
 
   /** Who runs the scripts; null: nobody yet. */
   @Nullable Integer owner;
@@ -56,11 +62,28 @@ final class Cell {
     return phase == GuardPhase.CUTTING || phase == GuardPhase.UNCONFIRMED;
   }
 
+  boolean isSuspended() {
+    return suspension.state() == Suspension.State.SUSPENDED;
+  }
+
+  /** Whether the state has not changed since this word was read. The permit may have. */
+  boolean isStill(Suspension seen) {
+    return suspension.requested(null, false).equals(seen.requested(null, false));
+  }
+
+  void killFreezer() {
+    if (freezer != null) {
+      freezer.kill();
+      freezer = null;
+    }
+  }
+
   /** Nobody has it armed. */
   void fill(Guards.Handover next, Moment t0) {
     what = next;
     answered = t0;
     phase = null;
     owner = null;
+    suspension = suspension.cleared();
   }
 }

@@ -32,6 +32,9 @@ final class Guard {
   private long planned = Long.MAX_VALUE;
   private long turns;
 
+  /** Boot time at which it started, or went on after standing still. */
+  private long woke;
+
   /** Of one guard, what all may read. */
   static final class Vital {
 
@@ -93,6 +96,7 @@ final class Guard {
     vital().lives = true;
     vital().wake = () -> hear(() -> {});
     vital().beat = machine.now().boot();
+    woke = vital().beat;
     for (Cell cell : board.cells.values()) {
       if (cell.owner != null && cell.owner == index) {
         cell.owner = null;
@@ -133,6 +137,16 @@ final class Guard {
   /** The other one is dead, or late. */
   boolean isPeerLost() {
     return isPeerLost;
+  }
+
+  /** How long it has run without standing still (SAFETY S3). */
+  Duration awake() {
+    return Duration.ofNanos(machine.now().boot() - woke);
+  }
+
+  /** Starts a child, which also runs while this guard stands still. */
+  void fork(Runnable child) {
+    scheduler.at(scheduler.now() + scheduler.wakeDelay(), child);
   }
 
   void tell(GuardWord word) {
@@ -208,6 +222,10 @@ final class Guard {
     if (late > vital.worst || now.boot() - vital.worstSince > TWO_MINUTES.toNanos()) {
       vital.worst = late;
       vital.worstSince = now.boot();
+    }
+    long budget = board.budget.toNanos();
+    if (now.boot() - vital.beat > budget / 2 && now.boot() - woke > 2 * budget) {
+      woke = now.boot(); // stalls in a row count as one
     }
     vital.beat = now.boot();
   }

@@ -25,6 +25,9 @@ public interface Machine {
    */
   boolean empty(GroupName group, Predicate<Scripts.Place> trees);
 
+  /** Freezes or thaws a tree. A frozen one also stops being so when {@link #empty} finds nobody in it. */
+  void setFrozen(Scripts.Place tree, boolean frozen);
+
   /** Whether a promote of the group is at work. */
   boolean isPromoting(GroupName group);
 

@@ -211,7 +211,7 @@ final class Takedown {
   private void beginCut(Duration elapsed) {
     tries += vigil.phase() == GuardPhase.UNCONFIRMED && tries < MOST_TRIES ? 1 : 0;
     begun = elapsed;
-    Duration cut = what.timing().hard().plus(what.timing().budget());
+    Duration cut = vigil.cutDeadline(what);
     Duration least = elapsed.plus(what.timing().budget().multipliedBy(1L << tries));
     end = cut.compareTo(least) > 0 ? cut : least;
     emptied = false;

@@ -18,15 +18,20 @@ final class Vigil {
 
   private static final Duration NEVER = Duration.ofHours(1);
   private static final Duration WHILE_AT_WORK = Duration.ofMillis(2);
+  private static final Duration WHILE_SUSPENDED = Duration.ofMillis(10);
   private static final Duration WHILE_UNCONFIRMED = Duration.ofMillis(100);
 
   private final Guard guard;
   private final Cell cell;
+  private final SuspensionWatch suspension;
   private Announcement announcement = new Announcement();
   private @Nullable Handover what;
   private @Nullable Takedown takedown;
   private Moment answered = Moment.ofNanos(0);
   private boolean forced;
+
+  /** The age of the lease when this guard last saw the epoch only armed. */
+  private Duration armedUntil = Duration.ZERO;
 
   /** Boot time until which an unconfirmed cell without running scripts is not looked at. */
   private long restsUntil;
@@ -34,6 +39,7 @@ final class Vigil {
   Vigil(Guard guard, Cell cell) {
     this.guard = guard;
     this.cell = cell;
+    this.suspension = new SuspensionWatch(guard, cell);
   }
 
   // What the daemon asks.
@@ -67,6 +73,7 @@ final class Vigil {
     what = next;
     takedown = new Takedown(this, next);
     answered = t0;
+    armedUntil = guard.machine.now().heldSince(t0);
     cell.armed[guard.index] = epoch;
     return null;
   }
@@ -120,6 +127,12 @@ final class Vigil {
     }
     Duration elapsed = guard.machine.now().heldSince(answered);
     end(mine, elapsed);
+    if (cell.phase == null && cell.suspension.isActive()) {
+      if (!cell.isSuspended() && owns()) {
+        suspension.runFreezer(mine, () -> move(null, GuardPhase.CUTTING));
+      }
+      return least(longest, cell.isSuspended() ? WHILE_SUSPENDED : WHILE_AT_WORK);
+    }
     if (cell.phase == null) {
       boolean live = elapsed.compareTo(mine.timing().soft()) < 0;
       return least(longest, (live ? mine.timing().soft() : mine.timing().hard()).minus(elapsed));
@@ -157,6 +170,15 @@ final class Vigil {
     boolean waits = guard.awaitsSuccessor() && elapsed.compareTo(mine.timing().soft()) < 0;
     boolean gone = guard.isDaemonGone() && !waits;
     boolean due = forced || elapsed.compareTo(mine.timing().hard()) >= 0 || (gone && mine.crashOnly());
+    if (cell.phase == null) {
+      armedUntil = elapsed;
+      if (suspension.follow(mine.timing(), elapsed, gone)) {
+        if (suspension.isCutDue(mine.timing(), elapsed, forced || gone)) {
+          move(null, GuardPhase.CUTTING);
+        }
+        return;
+      }
+    }
     if (due && (cell.phase == null || cell.phase == GuardPhase.DEMOTING)) {
       move(cell.phase, GuardPhase.CUTTING);
     } else if (gone && cell.phase == null) {
@@ -168,6 +190,7 @@ final class Vigil {
   private Duration work(Handover mine, Takedown work, Duration elapsed, boolean waits) {
     if (cell.isCut()) {
       latch();
+      cell.killFreezer();
       boolean kills = !work.isEmptied() && (waits || cell.phase == GuardPhase.CUTTING);
       if (kills && !empty(tree -> tree != Tree.EMERGENCY)) {
         work.emptied();
@@ -176,8 +199,7 @@ final class Vigil {
     if (!owns()) {
       return NEVER;
     }
-    Duration cut = mine.timing().hard().plus(mine.timing().budget());
-    if (elapsed.compareTo(cut) >= 0) {
+    if (elapsed.compareTo(cutDeadline(mine)) >= 0) {
       move(GuardPhase.CUTTING, GuardPhase.UNCONFIRMED);
     }
     Duration next = announce(mine);
@@ -232,6 +254,13 @@ final class Vigil {
     return cell.isCut();
   }
 
+  /** The age of the lease at which a cut counts as unconfirmed (SAFETY G5, S5). */
+  Duration cutDeadline(Handover mine) {
+    return cell.isSuspended()
+        ? armedUntil.plus(SuspensionWatch.LIMIT)
+        : mine.timing().hard().plus(mine.timing().budget());
+  }
+
   void latch() {
     if (what != null) {
       cell.latch = cell.latch.max(what.epoch());
@@ -254,9 +283,9 @@ final class Vigil {
   /** Kills who is left in some of the group's trees, and says whether anyone was. */
   boolean empty(Predicate<Tree> trees) {
     Epoch epoch = what == null ? Epoch.NONE : what.epoch();
-    return guard.machine.empty(
-        cell.group,
-        place -> trees.test(place.tree()) && (!isPromotedAlone(trees) || place.number().equals(epoch)));
+    Predicate<Scripts.Place> named =
+        place -> trees.test(place.tree()) && (!isPromotedAlone(trees) || place.number().equals(epoch));
+    return guard.machine.empty(cell.group, named.and(place -> !suspension.spares(place.tree())));
   }
 
   /** An orderly demotion is about this epoch; a cut is about all that is there. */

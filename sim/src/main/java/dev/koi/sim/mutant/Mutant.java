@@ -17,7 +17,7 @@ record Mutant(String name, String world, String file, List<Edit> edits) {
   static final List<Mutant> ALL =
       Stream.of(
               StoreMistakes.ALL, LeaseMistakes.ALL, ReplicaMistakes.ALL, EtcdMistakes.ALL,
-              PairMistakes.ALL, GatewayMistakes.ALL, DiskMistakes.ALL)
+              PairMistakes.ALL, GatewayMistakes.ALL, DiskMistakes.ALL, SuspensionMistakes.ALL)
           .flatMap(List::stream)
           .toList();
 
@@ -27,7 +27,7 @@ record Mutant(String name, String world, String file, List<Edit> edits) {
       return Duration.ofMinutes(3);
     }
     boolean slow =
-        List.of("store", GatewayMistakes.WORLD, DiskMistakes.WORLD).contains(world)
+        List.of("store", GatewayMistakes.WORLD, DiskMistakes.WORLD, SuspensionMistakes.WORLD).contains(world)
             || world.startsWith(EtcdMistakes.WORLD);
     return Duration.ofSeconds(slow ? 60 : world.equals(ReplicaMistakes.WORLD) ? 30 : 20);
   }

@@ -102,6 +102,11 @@ final class TranscriptMachine implements Machine {
   }
 
   @Override
+  public void setFrozen(Place tree, boolean frozen) {
+    throw new AssertionError("no transcript suspends");
+  }
+
+  @Override
   public boolean isPromoting(GroupName group) {
     return tasks.stream().anyMatch(task -> task.lives && task.name.equals("promote"));
   }
