@@ -44,6 +44,11 @@ public record Suspension(long word) {
     Scope(long bits) {
       this.bits = bits;
     }
+
+    /** Whether it asks more of the guards than the other does. */
+    public boolean isWiderThan(Scope other) {
+      return bits > other.bits;
+    }
   }
 
   public State state() {

@@ -25,7 +25,7 @@ public final class SuspensionRules {
         if (own == null) {
           return null;
         }
-        widest = widest == null || own.compareTo(widest) > 0 ? own : widest;
+        widest = widest == null || own.isWiderThan(widest) ? own : widest;
       }
     }
     return widest;
