@@ -15,7 +15,7 @@ final class SuspensionMistakes {
           of(
               "thaw-without-a-lease",
               "node/src/main/java/dev/koi/node/guarding/GuardSide.java",
-              "boolean resumes = lease.mayBegin(now) &&",
+              "boolean resumes =",
               "if (suspension.isActive()) { guards.renewed(group, lease.epoch(), now); }"
                   + " boolean resumes = suspension.isActive() ||"),
           of(
