@@ -20,11 +20,13 @@ final class NativeGuardPlayer {
       List.of(
           "watch/loop",
           "watch/armed",
+          "watch/suspension",
           "watch/takedown",
           "watch/emergency",
           "watch/device",
           "common/base",
-          "common/board");
+          "common/board",
+          "common/suspension_word");
 
   /** What the driver replaces in those units. It also stands in for all other units. */
   private static final List<String> WRAPPED =
