@@ -35,6 +35,25 @@ direct_to() {
   load_files -c "SET conffile = '${STATE_FOLDER//\'/\'\'}/koi_server_$1.ini'"
 }
 
+# Ends the transactions that direct_to has left on the former master. No time-out would do so while that is
+# frozen, because its kernel still acknowledges. Before version 1.24 clients have no id, and there is only
+# KILL, which ends all clients of a database and pauses it.
+leave_former_master() {
+  console -P tuples_only=off -F $'\037' -c 'SHOW SERVERS' -c 'SHOW CLIENTS' -c 'SHOW DATABASES' |
+    awk -F '\037' '
+      $1 == "type" && $2 == "user" || $1 == "name" && $2 == "host" { split($0, columns); next }
+      { split("", row); for (i = 1; i <= NF; i++) row[columns[i]] = $i }
+      row["type"] == "S" && row["state"] == "active" && row["close_needed"] == 1 { stale[row["link"]] }
+      row["type"] == "C" && row["ptr"] in stale {
+        if ("id" in row) print "KILL_CLIENT " row["id"] ";"; else databases[row["database"]]
+      }
+      row["name"] in databases {
+        gsub(/"/, "\"\"", row["name"])
+        print "KILL \"" row["name"] "\";"
+        if (row["paused"] == 0) print "RESUME \"" row["name"] "\";"
+      }' | console -v ON_ERROR_STOP=0 >/dev/null
+}
+
 # ask_server HOST: fails unless it is the primary. The first word of each line says what the line is.
 ask_server() (
   export PGPASSWORD PGCONNECT_TIMEOUT=2 PGAPPNAME='koi check' PGTARGETSESSIONATTRS=primary

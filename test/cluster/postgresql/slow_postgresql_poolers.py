@@ -6,7 +6,9 @@ import shutil
 import signal
 import socket
 import subprocess
+import time
 import unittest
+from concurrent.futures import ThreadPoolExecutor
 
 from certificates import self_signed
 from driver_scripts import spawn_script
@@ -14,7 +16,7 @@ from poolers import CONSOLE_PASSWORD, recent_pgbouncer, scram_login, write_own_p
 
 from harness.machines import ROOT, demo
 from harness.pgclient import Connection, DatabaseError
-from postgresql_scripts import PATIENCE, PROGRAMS, ScriptsCase
+from postgresql_scripts import PATIENCE, PROGRAMS, ScriptsCase, children_of
 
 CONSOLE = f"dbname=pgbouncer user=koi password='{CONSOLE_PASSWORD}'"
 SECRET = "p001e7" * 10
@@ -171,7 +173,7 @@ class PoolersTest(ScriptsCase):
         self.assertEqual(code, process.returncode, output)
         return output
 
-    def test_template(self):
+    def install_template(self):
         folder, certificate, key = self.a.root / "pgbouncer", self.c.folder / "cert", self.c.folder / "key"
         shutil.copytree(ROOT / "templates/pgbouncer", folder)
         for shared in ("common.sh", "server.sh"):
@@ -183,6 +185,66 @@ class PoolersTest(ScriptsCase):
             each.variables = {"TLS_CERT": certificate, "TLS_KEY": key}
         (self.a.service / "pg_hba.conf").write_text(RULES)
         self.begin("pooler_nodes", self.b)
+
+    def start_template(self):
+        self.install_template()
+        self.await_notice("cannot pause")
+        self.template("start")
+
+    @contextlib.contextmanager
+    def frozen_master(self):
+        """The kernel goes on accepting connections and acknowledging data."""
+        postmaster = self.a.postmaster()
+        os.kill(postmaster, signal.SIGSTOP)
+        children = children_of(postmaster)
+        try:
+            for pid in children:
+                os.kill(pid, signal.SIGSTOP)
+            yield
+        finally:
+            for pid in (*children, postmaster):
+                os.kill(pid, signal.SIGCONT)
+
+    def check_frozen_master_is_left(self, redirect):
+        self.start_template()
+        busy, idle, other = self.connect(), self.connect(), self.connect("dbname=postgres")
+        busy.query("BEGIN")
+        with ThreadPoolExecutor() as threads, self.frozen_master():
+            waiting = threads.submit(busy.query, "SELECT 1")
+            self.b.position()
+            self.b.promote(2)
+            redirect()
+            self.assertIsInstance(waiting.exception(10), DatabaseError)
+            kept = [other, idle] if isinstance(self, RecentPoolersTest) else [other]
+            for client in (self.connect(), *kept):
+                self.assertEqual([[self.b.address]], client.query("SELECT host(inet_server_addr())"))
+            client.query("BEGIN")
+            self.template("reload")
+            redirect()
+            client.query("COMMIT")
+
+    def test_the_successor_ends_transactions_on_a_frozen_master(self):
+        self.check_frozen_master_is_left(lambda: self.prepare("resume", 0, self.b))
+
+    def test_the_lookup_ends_transactions_on_a_frozen_master(self):
+        self.check_frozen_master_is_left(lambda: self.template("status"))
+
+    def test_a_master_that_is_frozen_for_4_s_costs_no_client(self):
+        self.start_template()
+        busy, idle = self.connect("dbname=postgres"), [self.connect() for _ in range(20)]
+        busy.query("BEGIN")
+        # The idle clients then need a new server connection, as they do after server_idle_timeout.
+        self.a.sql("SELECT pg_terminate_backend(pid, 10000) FROM pg_stat_activity WHERE datname = 'app'")
+        with ThreadPoolExecutor(21) as threads, self.frozen_master():
+            queries = [threads.submit(busy.query, "COMMIT")]
+            for client in idle:
+                queries.append(threads.submit(client.query, "SELECT 1"))
+                time.sleep(0.2)
+        self.assertEqual([], [query.exception() for query in queries if query.exception()])
+
+    def test_template(self):
+        self.install_template()
+        certificate = self.c.folder / "cert"
         self.check_refusals()
         self.template("start")
         self.assertIn("finds no master", self.template("status", 93))

@@ -130,11 +130,12 @@ public record PoolerPause(Instance pg) {
     }
     String cause;
     try (PoolerConsole console = new PoolerConsole(pg, pooler, false)) {
-      if (pooler.managed()) {
-        console.directHere();
-      }
+      boolean redirected = pooler.managed() && console.directHere();
       cause = console.hasPausingSession() ? "the session that paused it is still open" : "";
       own.forEach(pause -> console.resume(pause.database()));
+      if (redirected) {
+        console.leaveFormerMaster(); // A paused pooler would refuse it.
+      }
     } catch (Failure e) {
       cause = e.text();
     }

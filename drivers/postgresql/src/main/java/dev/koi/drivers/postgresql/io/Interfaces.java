@@ -44,6 +44,17 @@ public final class Interfaces {
     }
   }
 
+  /** Whether an interface has exactly this address. */
+  static boolean isAssigned(String address) {
+    try {
+      return NetworkInterface.getByInetAddress(InetAddress.getByName(address)) != null;
+    } catch (UnknownHostException _) {
+      return false;
+    } catch (SocketException e) {
+      throw unlisted(e);
+    }
+  }
+
   private static Failure unlisted(SocketException e) {
     return new Failure("Cannot list the network interfaces: " + e.getMessage(), e);
   }

@@ -152,8 +152,8 @@ public final class PoolerConsole implements AutoCloseable {
         .anyMatch(client -> client.get("application_name").startsWith(PAUSING));
   }
 
-  /** Makes a pooler of the template connect to this server. */
-  public void directHere() {
+  /** Makes a pooler of the template connect to this server. Returns whether that is a change. */
+  public boolean directHere() {
     List<Row> entries = show("DATABASES");
     Row server =
         entries.stream()
@@ -161,16 +161,43 @@ public final class PoolerConsole implements AutoCloseable {
             .findFirst()
             .orElse(null);
     if (server == null) {
-      return; // The pooler looks for the master itself, and reports if it finds none.
+      return false; // The pooler looks for the master itself, and reports if it finds none.
     }
     if (entries.stream()
         .anyMatch(entry -> entry.is("name", "postgres") && entry.is("host", server.get("host")))) {
-      return; // In 1.18, a needless RELOAD would close all server connections.
+      return false; // In 1.18, a needless RELOAD would close all server connections.
     }
     Path file =
         Path.of(setting(show("CONFIG"), "conffile")).resolveSibling(server.get("name") + ".ini");
     require("SET conffile = '" + file.toString().replace("'", "''") + "'", SECONDS);
     require("RELOAD", SECONDS);
+    return true;
+  }
+
+  /**
+   * Ends the transactions that {@link #directHere} has left on the former master. No time-out would
+   * do so while that is frozen, because its kernel still acknowledges.
+   */
+  public void leaveFormerMaster() {
+    List<String> links =
+        show("SERVERS").stream()
+            .filter(server -> server.is("state", "active") && server.is("close_needed", "1"))
+            .filter(server -> !Interfaces.isAssigned(server.get("addr")))
+            .map(server -> server.get("link"))
+            .toList();
+    List<Row> clients = show("CLIENTS").stream().filter(c -> links.contains(c.get("ptr"))).toList();
+    // Refusals are ignored: a client may have left, or an administrator has paused the pooler.
+    if (clients.stream().noneMatch(client -> client.is("id", ""))) {
+      clients.forEach(client -> ask("KILL_CLIENT " + client.get("id"), SECONDS));
+      return;
+    }
+    // Before 1.24 there is only KILL, which ends all clients of a database and pauses it.
+    for (Row entry : show("DATABASES")) {
+      if (!of(entry.get("name"), clients).isEmpty()) {
+        String name = argument(entry.get("name"));
+        ask("KILL" + name + (entry.is("paused", "1") ? "" : "; RESUME" + name), SECONDS);
+      }
+    }
   }
 
   private static String argument(String database) {
