@@ -14,6 +14,9 @@ readonly RESTART_ADVICE="Run \`koi stop $KOI_NODE\` and \`koi start $KOI_NODE\`.
 # It changes nothing, since the key does not exist, but it is refused whenever a client's write would be.
 readonly WRITE_PROBE='SET __koi__:probe 0 XX'
 
+# The server answers nobody while it flushes a write, so a master gets this long to outlast a stalled disk.
+readonly SILENCE_SECONDS=60
+
 # problem CODE TEXT ADVICE...
 problem() {
   printf 'KOI_PROBLEM [%s] %s\nKOI_ADVICE %s\n' "$1" "$2" "${*:3}"
@@ -285,7 +288,14 @@ check_standby() {
 }
 
 read_status() {
-  read_info "CONFIG GET $SETTINGS" 'CLIENT LIST TYPE replica' || status_without_answer
+  local asked=$SECONDS
+  until read_info "CONFIG GET $SETTINGS" 'CLIENT LIST TYPE replica'; do
+    if [[ ${KOI_IS_PROMOTED-} != 1 ]] || ((SECONDS - asked < ask_timeout)); then
+      status_without_answer
+    fi
+    ((SECONDS < SILENCE_SECONDS)) || ask_timeout=$SILENCE_SECONDS status_without_answer
+    asked=$SECONDS
+  done
   [[ ! -e koi.since-locked-out ]] || echo "KOI_REPAIRED the account koi"
   ended locked-out
 }
@@ -310,6 +320,7 @@ status() {
     read_status
   fi
   reply=$'\n'$answer after_info=()
+  [[ ${KOI_IS_PROMOTED-} != 1 ]] || ask_timeout=$SILENCE_SECONDS
   ended busy
   if [[ ${info[role]} == master && ${KOI_IS_PROMOTED-} != 1 ]]; then
     exit 90

@@ -4,6 +4,7 @@ import os
 import shutil
 import signal
 import subprocess
+import threading
 import time
 
 from mariadb_scripts import PATIENCE, SERVER, ScriptsCase
@@ -263,6 +264,18 @@ class FailoverTest(ScriptsCase):
         time.sleep(0.3)
         b.status(a)
         self.assertIn("stands still", b.status(a, 93, STALL_SECONDS=0))
+
+    def test_a_master_that_stalls_for_32_s_keeps_its_role_and_its_protection(self):
+        a, b = self.a, self.b
+        self.form(b)
+        a.status(a)
+        a.signal(signal.SIGSTOP)
+        timer = threading.Timer(32, a.signal, [signal.SIGCONT])
+        self.addCleanup(timer.cancel)
+        timer.start()
+        a.status(a, 90)
+        a.insert(2)
+        self.assertNotIn("UNPROTECTED", a.status(a, 90))
 
     def test_many_clients_lose_no_row_when_both_servers_are_killed_again_and_again(self):
         master, standby = self.a, self.b

@@ -6,6 +6,7 @@ import shutil
 import signal
 import socket
 import subprocess
+import threading
 import unittest
 
 from dated_certificates import issue
@@ -493,6 +494,14 @@ class HealthTest(ScriptsCase):
         )
         self.a.signal(signal.SIGSTOP)
         self.c.await_status(91, "[REDIS_MASTER_SILENT] The server receives nothing from a")
+
+    def test_a_master_that_stalls_for_30_s_has_not_failed(self):
+        self.form()
+        self.a.signal(signal.SIGSTOP)  # It is as silent while it flushes to a stalled disk.
+        timer = threading.Timer(30, self.a.signal, [signal.SIGCONT])
+        self.addCleanup(timer.cancel)
+        timer.start()
+        self.a.run("status", 90)
 
     def test_a_load_reports_its_progress(self):
         self.form()

@@ -119,7 +119,11 @@ class TemplateChecksTest(TemplateScriptCase):
         )
         self.assertEqual(["1", "check 0", "status 91", "demote 0"], said)
 
-    def test_a_server_error_of_nginx_is_a_problem_on_the_master(self):
+    def test_a_check_that_may_wait_for_a_disk_has_more_than_a_minute(self):
+        for name in ("container", "mariadb", "nginx", "postgresql", "redis", "valkey"):
+            self.assertIn("status_timeout 90s", (TEMPLATES / name / "template.conf").read_text(), name)
+
+    def prepare_nginx(self, access_log="off"):
         self.prepare("nginx", "nginx")
         temporary = " ".join(
             f"{kind}_temp_path {self.folder}/temp;"
@@ -128,10 +132,24 @@ class TemplateChecksTest(TemplateScriptCase):
         server = "listen 80; location / { proxy_pass http://127.0.0.1:81; } location /well { return 200; }"
         (self.folder / "conf").write_text(
             f"pid {self.folder}/pid; error_log {self.folder}/log; events {{}}\n"
-            f"http {{ access_log off; {temporary} server {{ {server} }} }}\n"
+            f"http {{ access_log {access_log}; {temporary} server {{ {server} }} }}\n"
         )
         self.variables |= {"NGINX_PROGRAM": "nginx", "NGINX_CONFIG": self.folder / "conf"}
         self.variables |= {"NGINX_HOST": "127.0.0.1", "NGINX_PORT": "80"}
+
+    def test_nginx_has_not_failed_while_its_log_waits_for_the_disk(self):
+        self.prepare_disk()
+        disk = self.variables["FS_DEVICE"]
+        self.prepare_nginx("/run/logs/access")
+        said = self.inside(
+            f"export NGINX_PATH=/well; mkdir /run/logs; mount {disk} /run/logs || exit; act start",
+            "fsfreeze -f /run/logs; (sleep 8; fsfreeze -u /run/logs) &",
+            "act status; act status; wait",
+        )
+        self.assertEqual(["start 0", "status 0", "status 0"], said)
+
+    def test_a_server_error_of_nginx_is_a_problem_on_the_master(self):
+        self.prepare_nginx()
         said = self.inside("act start; act status; KOI_MASTER=b act status; NGINX_PATH=/well act status")
         problem = "KOI_PROBLEM [NGINX_SERVER_ERROR critical] nginx answers / on port 80"
         problem += " with a server error"

@@ -34,8 +34,11 @@ public final class Connection implements AutoCloseable {
 
   public static final int TOO_MANY_CONNECTIONS = 1040;
 
+  /** The own server's time for an answer, which outlasts a stalled disk or a suspension. */
+  static final int LOCAL_SECONDS = 60;
+
   private static final int UNSUPPORTED_LOGIN = 1251;
-  private static final int USUAL_SECONDS = 20;
+  private static final int REMOTE_SECONDS = 20;
   private static final int PROTOCOL_41_WITH_PLUGINS = 0x88201;
   private static final int WITH_TLS = 0x800;
   private static final byte UTF8MB4 = 45;
@@ -207,12 +210,12 @@ public final class Connection implements AutoCloseable {
 
   public void run(String... statements) {
     for (String statement : statements) {
-      query(statement, USUAL_SECONDS);
+      query(statement, usualSeconds());
     }
   }
 
   public List<Row> query(String statement) {
-    return query(statement, USUAL_SECONDS);
+    return query(statement, usualSeconds());
   }
 
   public Row row(String statement) {
@@ -231,7 +234,7 @@ public final class Connection implements AutoCloseable {
   /** Begins a statement whose answer is never read. */
   public void send(String statement) {
     within(
-        USUAL_SECONDS,
+        usualSeconds(),
         () -> {
           packets.command(QUERY, statement.getBytes(UTF_8));
           return true;
@@ -305,6 +308,10 @@ public final class Connection implements AutoCloseable {
       throw new Refusal(packet.getShort(1) & 0xffff, message.replaceFirst("^#.{5}", ""));
     }
     return packet;
+  }
+
+  private int usualSeconds() {
+    return localAddress.isEmpty() ? LOCAL_SECONDS : REMOTE_SECONDS;
   }
 
   private <T> T within(int seconds, Exchange<T> exchange) {

@@ -81,7 +81,7 @@ public record Server(Instance db) {
   }
 
   public Connection connect() {
-    return connect(20);
+    return connect(Connection.LOCAL_SECONDS);
   }
 
   /** It fails if another server has taken the socket. */
