@@ -16,6 +16,7 @@ class SuspensionTest(SuspensionScenarios, ClusterCase):
             raise unittest.SkipTest(reason)
         cls.site = RedisSite(cls.names, ("c",))
         cls.addClassCleanup(cls.site.remove)
+        cls.site.folder.chmod(0o755)
 
     def install(self):
         self.site.install(TIMES, services=False)

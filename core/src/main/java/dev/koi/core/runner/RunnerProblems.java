@@ -90,6 +90,7 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
   private static boolean isUnpromotedOnMaster(RunnerState state, ServiceRun service) {
     return state.isMaster()
         && state.goal() instanceof Goal.Master
+        && !state.goal().isSuspended()
         && !service.gone()
         && service.spec().setup().isRunnable()
         && !(service.phase() instanceof Phase.Promoted);
