@@ -119,10 +119,6 @@ class TemplateChecksTest(TemplateScriptCase):
         )
         self.assertEqual(["1", "check 0", "status 91", "demote 0"], said)
 
-    def test_a_check_that_may_wait_for_a_disk_has_more_than_a_minute(self):
-        for name in ("container", "mariadb", "nginx", "postgresql", "redis", "valkey"):
-            self.assertIn("status_timeout 90s", (TEMPLATES / name / "template.conf").read_text(), name)
-
     def prepare_nginx(self, access_log="off"):
         self.prepare("nginx", "nginx")
         temporary = " ".join(

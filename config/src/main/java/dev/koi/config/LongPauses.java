@@ -53,13 +53,14 @@ final class LongPauses {
     if (lease.kind() != GroupClass.FENCE) {
       lines.add(
           ("a master outlasts a pause of nearly %s; a machine that is paused for more than %s can"
-               + " run beside its successor when it continues, which only class fence prevents")
+                  + " run beside its successor when it continues, which only class fence prevents")
               .formatted(soft, Durations.text(lease.electorWait())));
     }
     Configuration.Device device = configuration.node().guards().device();
     if (device != null && device.kind().timeout().compareTo(lease.soft()) < 0) {
       lines.add(
-          "warning: the watchdog device may reset this machine in a pause of more than %s; to outlast %s, set a longer watchdog.timeout"
+          ("warning: the watchdog device may reset this machine in a pause of more than %s;"
+                  + " to outlast %s, set a longer watchdog.timeout")
               .formatted(Durations.text(device.kind().timeout()), soft));
     }
     return lines;
