@@ -14,7 +14,7 @@ class SuspensionTest(SuspensionScenarios, ClusterCase):
     def setUpClass(cls):
         if reason := lacking() if shutil.which(f"{KIND}-server") else f"missing: {KIND}-server":
             raise unittest.SkipTest(reason)
-        cls.site = RedisSite(cls.names, ("c",))
+        cls.site = RedisSite(cls.names, ())  # Its writer needs a replica after a failover too.
         cls.addClassCleanup(cls.site.remove)
         cls.site.folder.chmod(0o755)
 
