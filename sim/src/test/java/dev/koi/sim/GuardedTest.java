@@ -123,20 +123,30 @@ class GuardedTest {
     return requireNonNull(requireNonNull(ApiJson.response(line).status()).groups().getFirst().since());
   }
 
-  /** G6. Not sooner than two minutes after a grant, when each node has told of its guards. */
+  /** G6. One delay moves nothing. */
   @Test
   @Tag("long")
   void aMasterWhoseGuardStoodStillGoesToANodeWhoseGuardsDidNot() {
     Distance far = new Distance(5, true, true);
     SimNode before = master(far);
-    far.pass(Duration.ofMinutes(2));
+    far.pass(Duration.ofMinutes(5));
     assertThat(before.hadLateGuards()).isFalse();
-    before.strikeGuard(0, false);
-    far.pass(LEASE.budget().multipliedBy(3).dividedBy(4)); // after K it would be ended, and another one begun
-    before.resumeGuards();
-    passUntilAnotherIsMaster(far, before);
+    delayAGuard(far, before);
+    far.pass(Duration.ofMinutes(5));
+    for (int delay = 0; delay < 5; delay++) {
+      assertThat(masters(far)).containsExactly(before);
+      delayAGuard(far, before);
+      far.pass(Duration.ofSeconds(55));
+    }
+    assertThat(masters(far)).hasSize(1).doesNotContain(before);
     assertThat(before.hadLateGuards()).isTrue();
     assertThat(far.master().hadLateGuards()).isFalse();
+  }
+
+  private static void delayAGuard(Distance far, SimNode node) {
+    node.strikeGuard(0, false);
+    far.pass(LEASE.budget().multipliedBy(3).dividedBy(4)); // after K it would be ended, and another one begun
+    node.resumeGuards();
   }
 
   /** Else a busy machine would keep its group, and be answered each time that it asks to keep it. */

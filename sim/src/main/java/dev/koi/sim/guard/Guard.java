@@ -15,7 +15,7 @@ import java.util.function.Consumer;
 /** One guard: a process that beats, looks at all cells, and sleeps until something is due. */
 final class Guard {
 
-  private static final Duration TWO_MINUTES = Duration.ofMinutes(2);
+  private static final Duration MINUTE = Duration.ofMinutes(1);
 
   final int index;
   final Machine machine;
@@ -39,10 +39,11 @@ final class Guard {
   static final class Vital {
 
     /** Boot time; who never was there has not beaten for long. */
-    long beat = -TWO_MINUTES.toNanos();
+    long beat = -2 * MINUTE.toNanos();
 
     long worst;
-    long worstSince;
+    long worstThisMinute;
+    long minuteBegan;
     boolean lives;
 
     /** Tells it that the other one has died. */
@@ -219,10 +220,13 @@ final class Guard {
   private void beat(Moment now) {
     Vital vital = vital();
     long late = Math.max(0, scheduler.now() - planned);
-    if (late > vital.worst || now.boot() - vital.worstSince > TWO_MINUTES.toNanos()) {
-      vital.worst = late;
-      vital.worstSince = now.boot();
+    if (now.boot() - vital.minuteBegan > MINUTE.toNanos()) {
+      vital.minuteBegan = now.boot();
+      vital.worst = vital.worstThisMinute;
+      vital.worstThisMinute = 0;
     }
+    vital.worstThisMinute = Math.max(vital.worstThisMinute, late);
+    vital.worst = Math.max(vital.worst, late);
     long budget = board.budget.toNanos();
     if (now.boot() - vital.beat > budget / 2 && now.boot() - woke > 2 * budget) {
       woke = now.boot(); // stalls in a row count as one
