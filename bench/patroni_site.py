@@ -13,6 +13,7 @@ from pathlib import Path
 from typing import Any
 
 from harness.cluster import Failure, await_that, kill_marked
+from harness.machine_cgroups import MachineCgroups
 from harness.network import Network
 from harness.pgclient import Connection, Writer, network_namespace
 from harness.postgresql_site import PATIENCE, end_killed_server
@@ -28,7 +29,7 @@ def application(name: str) -> str:
 
 
 def patroni_configuration(
-    name: str, folder: Path | str, programs: Path, max_connections: int = 100
+    name: str, folder: Path | str, programs: Path, max_connections: int = 100, default_timers: bool = False
 ) -> dict[str, Any]:
     address = ADDRESSES[name]
     users = {"superuser": "postgres", "replication": "replicator"}
@@ -40,7 +41,7 @@ def patroni_configuration(
         "etcd3": {"hosts": [f"{address}:2379"], "use_proxies": True},
         "watchdog": {"mode": "off"},
         "bootstrap": {
-            "dcs": {**TIMERS, "synchronous_mode": True, "postgresql": postgresql},
+            "dcs": {**({} if default_timers else TIMERS), "synchronous_mode": True, "postgresql": postgresql},
             "initdb": [{"encoding": "UTF8"}, {"locale": "C.UTF-8"}],
         },
         "postgresql": {
@@ -57,7 +58,7 @@ def patroni_configuration(
     }
 
 
-def etcd_command(name: str) -> list[str]:
+def etcd_command(name: str, default_timers: bool = False) -> list[str]:
     url = f"http://{ADDRESSES[name]}"
     members = ",".join(f"{each}=http://{address}:2380" for each, address in ADDRESSES.items())
     options = {
@@ -68,8 +69,7 @@ def etcd_command(name: str) -> list[str]:
         "initial-advertise-peer-urls": f"{url}:2380",
         "listen-client-urls": f"{url}:2379",
         "advertise-client-urls": f"{url}:2379",
-        "heartbeat-interval": 30,
-        "election-timeout": 300,
+        **({} if default_timers else {"heartbeat-interval": "30", "election-timeout": "300"}),
     }
     return ["etcd", *(f"--{key}={value}" for key, value in options.items())]
 
@@ -77,11 +77,11 @@ def etcd_command(name: str) -> list[str]:
 class PatroniSite:
     """The client tries the servers in turn, so no proxy and no health check adds to Patroni's outage."""
 
-    def __init__(self, programs: Path, max_connections: int = 100) -> None:
-        self.programs, self.max_connections = programs, max_connections
+    def __init__(self, programs: Path, max_connections: int = 100, default_timers: bool = False) -> None:
+        self.programs, self.max_connections, self.default_timers = programs, max_connections, default_timers
         self.folder = Path(tempfile.mkdtemp(prefix="koi-patroni-", dir="/tmp"))
         shutil.chown(self.folder, "postgres")
-        self.network = Network()
+        self.network, self.cgroups = Network(), MachineCgroups.create(self.folder.name)
         self.client: str = self.network.machine("client")
         self.processes: dict[str, list[subprocess.Popen[bytes]]] = {}
         self.writer = Writer([application(name) for name in ADDRESSES], self.client)
@@ -94,7 +94,9 @@ class PatroniSite:
             shutil.chown(self.folder / name, "postgres")
             (self.folder / name / "patroni.yml").write_text(
                 json.dumps(
-                    patroni_configuration(name, self.folder / name, self.programs, self.max_connections)
+                    patroni_configuration(
+                        name, self.folder / name, self.programs, self.max_connections, self.default_timers
+                    )
                 )
             )
         self.power_on()
@@ -121,7 +123,7 @@ class PatroniSite:
     def spawn(self, name: str, command: list[str]) -> subprocess.Popen[bytes]:
         user = pwd.getpwnam("postgres")
         with open(self.folder / f"{name}.log", "ab") as log, network_namespace(self.network.machine(name)):
-            return subprocess.Popen(
+            process = subprocess.Popen(
                 command,
                 cwd=self.folder / name,
                 env={"PATH": os.defpath, "KOI_DEMO": str(self.folder), "KOI_DEMO_NODE": name},
@@ -132,12 +134,15 @@ class PatroniSite:
                 stderr=log,
                 start_new_session=True,
             )
+        if self.cgroups:
+            self.cgroups.add(name, process.pid)
+        return process
 
     def power_on(self) -> None:
         self.network.heal()
         names = ADDRESSES.keys() - self.processes.keys()
         for name in names:
-            self.processes[name] = [self.spawn(name, etcd_command(name))]
+            self.processes[name] = [self.spawn(name, etcd_command(name, self.default_timers))]
         for name in names:
             await_that(partial(self.etcd_is_ready, name), PATIENCE, f"etcd on {name} is ready", 0.1)
             self.processes[name].append(self.spawn(name, ["patroni", "patroni.yml"]))
@@ -209,5 +214,7 @@ class PatroniSite:
                 process.wait()
         for file in self.folder.glob("*/data/postmaster.pid"):
             end_killed_server(file)
+        if self.cgroups:
+            self.cgroups.remove()
         self.network.remove()
         shutil.rmtree(self.folder)

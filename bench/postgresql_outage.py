@@ -13,7 +13,7 @@ from bench.patroni_site import ADDRESSES, HANDSHAKE, PatroniSite
 from harness.cluster import ROOT, await_that
 from harness.network import run
 from harness.pgclient import Writer
-from harness.postgresql_site import APPLICATION, PATIENCE, VIP, DatabaseSite, PostgresqlSite
+from harness.postgresql_site import APPLICATION, PATIENCE, VIP, DatabaseSite, PostgresqlSite, with_poolers
 
 
 class KoiSite:
@@ -24,7 +24,7 @@ class KoiSite:
         self.site.use_checkout(root)
         self.power_off, self.power_on = self.site.power_off, self.site.power_on
         self.await_replicating, self.lost_rows = self.site.await_replicating, self.site.lost_rows
-        self.remove, self.network = self.site.remove, self.site.network
+        self.remove, self.network, self.cgroups = self.site.remove, self.site.network, self.site.cgroups
 
     def install(self) -> None:
         for name in self.site.data_nodes:
@@ -32,6 +32,11 @@ class KoiSite:
             (folder / "bench.conf").write_text(f"max_connections = {self.max_connections}\n")
             (folder / "bench.conf").chmod(0o644)
         self.site.install(f"time {{\n  profile {self.profile}\n}}\n")
+        self.site.create_application(self.await_replicating())
+
+    def install_with_poolers(self) -> None:
+        self.site.install(f"time {{\n  profile {self.profile}\n}}\n", services=False)
+        self.site.apply_first(with_poolers(ADDRESSES.values()))
         self.site.create_application(self.await_replicating())
 
     def start_writer(self) -> None:

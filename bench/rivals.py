@@ -9,6 +9,9 @@ the last release, which is built once from the git history, or the checkout of -
 parts:
   clients     failed transactions and the longest wait in a planned move and a power cut: PostgreSQL (koi,
               also through PgBouncer; Patroni with HAProxy) and a TCP service (koi, keepalived)
+  disturbances
+              lost connections and waits in five short faults, and the failover, with default time-outs:
+              PostgreSQL (koi, also through PgBouncer; Patroni; one plain server)
   vip         a virtual IP: planned move, killed daemon, silent node (koi, keepalived, Pacemaker)
   cold        cold start to a virtual IP (the same)
   gateway     the faults of vip on two nodes (koi with tiebreak gateway, keepalived)
@@ -19,7 +22,7 @@ parts:
   idle        CPU and memory at rest (all but Patroni)
   busy        false failovers beside busy processes (as vip); ten minutes, so only with --part busy
 
-The default run takes about 45 minutes. Exit 1 if a run failed; a missed target is no failure.
+The default run takes about an hour. Exit 1 if a run failed; a missed target is no failure.
 
 examples:
   bench/rivals --save all.json
@@ -43,6 +46,7 @@ from bench import report
 from bench.comparison import (
     chart,
     part_clients,
+    part_disturbances,
     part_fence,
     part_gateway,
     part_idle,
@@ -60,6 +64,7 @@ from harness.cluster import ROOT, Failure
 
 PARTS: dict[str, Callable[[Options, Part], None]] = {
     "clients": part_clients.measure,
+    "disturbances": part_disturbances.measure,
     "vip": part_vip.measure_faults,
     "cold": part_vip.measure_cold_start,
     "gateway": part_gateway.measure,
@@ -69,12 +74,13 @@ PARTS: dict[str, Callable[[Options, Part], None]] = {
     "idle": part_idle.measure,
     "busy": part_vip.measure_busy,
 }
-ROUNDS = ("vip_rounds", "cold_rounds", "client_rounds", "postgresql_rounds", "put_rounds")
+ROUNDS = ("vip_rounds", "cold_rounds", "client_rounds", "postgresql_rounds", "failover_rounds", "put_rounds")
 SHORT = Options(
     vip_rounds=1,
     cold_rounds=1,
     client_rounds=1,
     postgresql_rounds=1,
+    failover_rounds=1,
     connections=50,
     put_rounds=1,
     put_seconds=2,
@@ -116,7 +122,7 @@ def parse() -> argparse.Namespace:
     faults = [fault.name for fault in FAULTS]
     add("--fault", action="append", choices=faults, help="of vip, gateway, fence only this; may be repeated")
     add("--row", action="append", choices=POSTGRESQL_ROWS, help="of postgresql only this; may be repeated")
-    add("--short", action="store_true", help="one round and short windows: about 15 minutes")
+    add("--short", action="store_true", help="one round and short windows: about 25 minutes")
     add("-n", type=positive, help="rounds of each part (5 of vip, 2 of clients and postgresql, 3 of others)")
     add("--profile", help=f"koi's profile for the virtual IP (default: {Options.profile})")
     probe = "koi's probe_time in ms, if not its default; the rivals do not look for a duplicate address"

@@ -14,13 +14,15 @@ from pathlib import Path
 from bench.comparison.clients import WORK_SECONDS
 from bench.comparison.hosts import CLIENT, ENVIRONMENT, VIP
 from bench.patroni_site import ADDRESSES
-from harness.pgclient import Connection, network_namespace
+from harness.pgclient import Connection, DatabaseError, network_namespace
 from harness.postgresql_site import APPLICATION
 
 # A client that has waited for so many seconds counts as hanging.
 DATABASE_LIMIT, ECHO_LIMIT = 45, 15
 ECHO_PORT = 7000
-ROW_IDS = itertools.count(1)
+ROW_IDS = itertools.count(-1, -1)  # a Writer has the positive ones
+CONNECT_TIMEOUT = 2  # for each host of a list
+WRITABLE = " target_session_attrs=read-write"
 
 HAPROXY_CHECKS = "inter 250ms fastinter 100ms fall 2 rise 1 on-marked-down shutdown-sessions"
 THROUGH_HAPROXY = "host=127.0.0.1 port=5000 user=postgres password=bench dbname=postgres"
@@ -77,12 +79,29 @@ def proxy(namespace: str, command: list[str], **files: str) -> Iterator[None]:
             process.wait()
 
 
+def insert_row(connection: Connection) -> None:
+    connection.query(f"INSERT INTO written SELECT {next(ROW_IDS)} FROM pg_sleep({WORK_SECONDS})")
+
+
 @contextmanager
 def database_session(conninfo: str, namespace: str) -> Iterator[Callable[[], object]]:
     with Connection(conninfo, DATABASE_LIMIT, namespace) as connection:
-        yield lambda: connection.query(
-            f"INSERT INTO written SELECT {next(ROW_IDS)} FROM pg_sleep({WORK_SECONDS})"
-        )
+        yield lambda: insert_row(connection)
+
+
+def connect_to_master(servers: list[str], namespace: str) -> Connection:
+    """As libpq's blocking call does with a list of hosts; the other one has no time-out for each host."""
+    for server in servers[:-1]:
+        with suppress(DatabaseError):  # The next one may be the master.
+            return Connection(server + WRITABLE, CONNECT_TIMEOUT, namespace)
+    return Connection(servers[-1] + WRITABLE, CONNECT_TIMEOUT, namespace)
+
+
+@contextmanager
+def host_list_session(servers: list[str], namespace: str) -> Iterator[Callable[[], object]]:
+    with connect_to_master(servers, namespace) as connection:
+        connection.timeout = DATABASE_LIMIT
+        yield lambda: insert_row(connection)
 
 
 class SlowEcho(socketserver.BaseRequestHandler):

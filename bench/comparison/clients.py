@@ -30,14 +30,16 @@ class Attempt(NamedTuple):
 class Outcome(NamedTuple):
     failed: int
     longest_wait: float  # in seconds; infinite if a client had no answer within the limit
+    lost: int  # connections; the failed attempts to replace one do not count
 
 
 def outcome(histories: Sequence[Sequence[Attempt]], since: float, limit: float) -> Outcome:
     """A wait lasts from a transaction's first attempt until one has succeeded."""
-    failed, longest = 0, 0.0
+    failed, longest, lost = 0, 0.0, 0
     for attempts in histories:
         first = None
         for attempt in (each for each in attempts if each.end > since):
+            lost += first is None and attempt.error is not None
             first = attempt.begin if first is None else first
             hung = attempt.end - attempt.begin >= limit
             longest = max(longest, float("inf") if hung else attempt.end - first)
@@ -45,7 +47,7 @@ def outcome(histories: Sequence[Sequence[Attempt]], since: float, limit: float) 
                 first = None
             else:
                 failed += 1
-    return Outcome(failed, longest)
+    return Outcome(failed, longest, lost)
 
 
 class Client(threading.Thread):
@@ -82,9 +84,16 @@ def await_working(clients: Sequence[Client], since: float) -> None:
 
 
 def observe(connect: Connect, fault: Callable[[], None], limit: float) -> Outcome:
+    return observe_all({"": connect}, fault, limit, COUNT)[""]
+
+
+def observe_all(
+    ways: dict[str, Connect], fault: Callable[[], None], limit: float, count: int
+) -> dict[str, Outcome]:
     """The connections must give up after `limit` seconds, so that a run with a hanging client ends."""
     stopping = threading.Event()
-    clients = [Client(connect, stopping) for _ in range(COUNT)]
+    by_way = {way: [Client(connect, stopping) for _ in range(count)] for way, connect in ways.items()}
+    clients = [client for each in by_way.values() for client in each]
     for client in clients:
         client.start()
     try:
@@ -97,4 +106,4 @@ def observe(connect: Connect, fault: Callable[[], None], limit: float) -> Outcom
         stopping.set()
         for client in clients:
             client.join()
-    return outcome([client.attempts for client in clients], begin, limit)
+    return {way: outcome([client.attempts for client in each], begin, limit) for way, each in by_way.items()}

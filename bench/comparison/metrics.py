@@ -3,6 +3,7 @@
 from dataclasses import dataclass
 
 from bench.comparison.results import Results, Series
+from harness.disturbances import DISTURBANCES
 
 
 @dataclass(frozen=True)
@@ -64,7 +65,24 @@ def client_metrics(path: str, charted: bool) -> tuple[Metric, ...]:
     )
 
 
+def disturbance_metrics(path: str, key: str, unit: str) -> tuple[Metric, ...]:
+    return tuple(
+        Metric(each.label, unit, (f"{path} {each.name} {key}",), endless="hangs") for each in DISTURBANCES
+    )
+
+
 SECTIONS = {
+    "Lost connections of 10": disturbance_metrics("direct", "lost", ""),
+    "Lost connections of 10 through PgBouncer": disturbance_metrics("pooled", "lost", ""),
+    "Longest wait of a connected client": disturbance_metrics("direct", "wait", "ms"),
+    "Longest wait of a client of PgBouncer": disturbance_metrics("pooled", "wait", "ms"),
+    "From a disturbance's end until a new connection is served": disturbance_metrics("direct", "new", "ms"),
+    "Failover with default time-outs": (
+        Metric("lost node, write outage", "ms", ("default failover",)),
+        Metric("only koi's port is cut, longest wait", "ms", ("direct port wait",), endless="hangs"),
+        Metric("the same through PgBouncer", "ms", ("pooled port wait",), endless="hangs"),
+        Metric("the same with a list of hosts", "ms", ("hosts port wait",), endless="hangs"),
+    ),
     "Clients of PostgreSQL": client_metrics("direct", True),
     "Clients of PostgreSQL through PgBouncer": client_metrics("pooled", False),
     "Clients of a TCP service": client_metrics("echo", True),

@@ -7,7 +7,8 @@ from bench.comparison.build import THIS_BUILD, Build, is_baseline
 from bench.comparison.results import Part
 from bench.comparison.versions import reason_to_skip
 
-PRODUCTS = ("koi", "keepalived", "Pacemaker", "etcd", "Patroni")
+PLAIN = "plain"  # one PostgreSQL server alone
+PRODUCTS = ("koi", "keepalived", "Pacemaker", "etcd", "Patroni", PLAIN)
 POSTGRESQL_ROWS = ("idle", "move", "lost", "lost-busy", "reload")
 
 
@@ -24,6 +25,7 @@ class Options:
     cold_rounds: int = 3
     client_rounds: int = 2
     postgresql_rounds: int = 2
+    failover_rounds: int = 3  # of the part disturbances
     connections: int = 1000  # to each server of a busy PostgreSQL
     put_rounds: int = 3
     put_seconds: float = 3

@@ -3,8 +3,10 @@
 from dataclasses import dataclass
 from typing import NamedTuple
 
+from bench.comparison.build import is_baseline
 from bench.comparison.metrics import FALSE_FAILOVERS, SILENT_OVERLAP
 from bench.comparison.results import Results, Series
+from harness.disturbances import DISTURBANCES
 
 BUSY_SECONDS = 600
 CONNECTIONS = 1000
@@ -127,6 +129,26 @@ def no_false_failover(results: Results) -> Verdict:
     return Verdict(label, target, f"{count:g} in {seconds:g} s", result)
 
 
+def quick_resumption(results: Results) -> Verdict:
+    label, target = "a new connection after a disturbance", "at most 1,000 ms"
+    rows = [
+        results.by_product(f"direct {each.name} new").get("koi", Series()).values for each in DISTURBANCES
+    ]
+    if not all(rows):
+        return Verdict(label, target, "", NOT_MEASURED)
+    longest = max(map(max, rows))
+    return Verdict(label, target, f"{longest:,.0f} ms", judge(longest <= 1000, Series()))
+
+
+def no_slower_failover(results: Results) -> list[Verdict]:
+    labels = {"default failover": "failover", "pooled port wait": "failover for pooled clients"}
+    return [
+        Ratio(label, key, baseline, key, 1.05).verdict(results)
+        for key, label in labels.items()
+        for baseline in filter(is_baseline, results.by_product(key))
+    ]
+
+
 def verdicts(results: Results) -> list[Verdict]:
     return [
         *(ratio.verdict(results) for ratio in FAILOVER),
@@ -136,4 +158,6 @@ def verdicts(results: Results) -> list[Verdict]:
         *(ratio.verdict(results) for ratio in COST + POSTGRESQL),
         busy_database(results),
         quick_reload(results),
+        quick_resumption(results),
+        *no_slower_failover(results),
     ]

@@ -3,9 +3,7 @@
 import os
 import signal
 import time
-import unittest
 
-from chaos import cgroups
 from harness.case import LONG_LEASE
 
 # W is 10 s, so a lapse after 2 s leaves a busy machine time to resume.
@@ -23,11 +21,8 @@ class SuspensionScenarios:
 
     def setUp(self):
         if self.site.writer is None:
-            if (root := cgroups.mounted()) is None:
+            if self.site.cgroups is None:
                 self.skipTest("no cgroup v2")
-            cgroup = cgroups.Cgroup(root)
-            unittest.addModuleCleanup(cgroup.remove)  # after the site's processes have ended
-            self.site.environment["KOI_TEST_CGROUP"] = cgroup.name
             self.install()
             self.site.create_application(self.site.await_replicating())
             self.site.start_writer(pause=0.05, timeout=3)

@@ -14,6 +14,7 @@ from pathlib import Path
 
 from harness import cluster as demo
 from harness import native
+from harness.machine_cgroups import MachineCgroups
 from harness.network import Network
 from harness.scripts_log import ScriptsLog
 from harness.tiers import SLOW_TIER
@@ -119,6 +120,8 @@ class Machine(demo.Node):
     def kill(self):
         """As a power cut does: the daemon and all that runs for it."""
         super().kill()
+        if self.cluster.cgroups:
+            self.cluster.cgroups.remove(self.name)
         self.cluster.log.killed(self.name)
 
     def helpers(self, role):
@@ -144,6 +147,8 @@ class Site:
     """Machines, their network, and the log that their scripts write. Removed at exit whatever happens."""
 
     known_problems = ()  # how those begin that the arrangement has however well its machines are
+    other_groups: tuple[str, ...] = ()  # whose masters `settled` leaves out
+    cgroups: MachineCgroups | None = None
 
     def __init__(self, names, network=None):
         self.folder = Path(tempfile.mkdtemp(prefix="koi-cluster-", dir="/tmp"))  # short: sockets lie below
@@ -161,6 +166,12 @@ class Site:
     def use_checkout(self, root):
         """All machines run the programs of another built checkout."""
         self.root, self.koinode = root, root / "bin/koinode"
+
+    def use_cgroups(self):
+        """The machines have cgroup v2, if this one has."""
+        self.cgroups = MachineCgroups.create(self.folder.name)
+        if self.cgroups:
+            self.environment["KOI_TEST_CGROUP"] = self.folder.name
 
     def use_tested_guards(self):
         """Daemons begin the guards of the tests' build: it reboots nothing, and any file is a device."""
@@ -205,7 +216,8 @@ class Site:
         if None in views or not all(view["verdict"] == "OK" or (late and only_late(view)) for view in views):
             return None
         leaders = {view["leader"] for view in views}
-        masters = {group["master"] for view in views for group in view["groups"]}
+        masters = {group["master"] for view in views for group in view["groups"]
+                   if group["name"] not in self.other_groups}
         rests = all({node["name"] for node in view["nodes"] if node["state"] in AT_REST}
                     >= {machine.name for machine in machines} for view in views)
         return masters.pop() if rests and len(leaders) == len(masters) == 1 else None
@@ -244,6 +256,8 @@ class Site:
         for machine in getattr(self, "machines", {}).values():
             if machine.process is not None:
                 machine.process.wait()
+        if self.cgroups:
+            self.cgroups.remove()
         if self.network is not None:
             self.network.remove()
         demo.remove_trees(self.folder)

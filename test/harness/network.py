@@ -6,6 +6,7 @@ Names of namespaces are koi-PID-SERIAL-WHO: what a run left behind can be told b
 import itertools
 import os
 import subprocess
+from collections.abc import Iterable
 
 serials = itertools.count(1)
 
@@ -89,6 +90,11 @@ class Network:
 
     def unplug(self, who, switch):
         run("ip", "-n", self.middle, "link", "set", self._port(who, switch), "down")
+
+    def set_links(self, machines: Iterable[str], switch: str, options: str) -> None:
+        """Changes their ports within a moment, as with `down` or `nomaster`."""
+        lines = "".join(f"link set {self._port(who, switch)} {options}\n" for who in machines)
+        run("ip", "-n", self.middle, "-batch", "-", given=lines)
 
     def set_port(self, who: str, switch: str, *options: str) -> None:
         """Sets options of the machine's port, such as neigh_suppress."""

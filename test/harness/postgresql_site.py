@@ -28,15 +28,27 @@ def missing_for_postgresql():
     return lacking()
 
 
+def with_poolers(addresses):
+    """The definition of PostgreSQL with a virtual IP, and with PgBouncer on each of its nodes."""
+    nodes = ",".join(addresses)
+    return f"""\
+service postgresql {{ template postgresql  pooler_nodes "{nodes}" }}
+service vip {{ template vip  address {VIP}/24 }}
+group pool {{ service pgbouncer {{ template pgbouncer  servers "{nodes}" }} }}
+"""
+
+
 class DatabaseSite(Site):
     """Machines for any database, and a client. A subclass adds the package's files and its connections."""
 
     writer: Any
+    other_groups = ("pool",)
 
     def __init__(self, names, witnesses):
         self.writer = None
         self.zones = {}  # the label of each machine, if it has one
         super().__init__(names)
+        self.use_cgroups()
         self.data_nodes = [name for name in names if name not in witnesses]
         self.connect_machines(names)
         for name in names:
@@ -78,6 +90,14 @@ class DatabaseSite(Site):
                 self.execute(name, "koi", "service", "add", self.template)
                 self.execute(name, "koi", "service", "add", "vip", f"{VIP}/24")
             self[name].start()
+
+    def apply_first(self, definition):
+        """After an installation without services."""
+        self.folder.chmod(0o755)
+        file = self.folder / "cluster.conf"
+        file.write_text(definition)
+        demo.await_that(lambda: self.settled(late=True), PATIENCE, "the nodes have joined", 0.3)
+        self.execute("a", "koi", "apply", str(file), "--yes", "--settle", "200ms")
 
     def zone(self, name):
         return ("--zone", self.zones[name]) if name in self.zones else ()

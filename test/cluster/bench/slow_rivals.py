@@ -75,6 +75,12 @@ class RivalsTest(unittest.TestCase):
             [0, 1], [metrics["echo cut wait"][name]["unhealed"] for name in ("koi", "keepalived")]
         )
 
+    def test_disturbances(self):
+        metrics = self.measure("--part disturbances")["disturbances"]["metrics"]
+        self.assertEqual({"koi", "Patroni", "plain"}, metrics["direct long-switch lost"].keys())
+        self.assertEqual({"koi", "Patroni"}, metrics["default failover"].keys())
+        self.assertEqual({"koi"}, metrics["hosts port wait"].keys())
+
     def test_the_last_release_runs_beside_this_build(self):
         words = "--product koi --part cold --part puts --profile fast"
         parts = self.measure(words, baseline=())

@@ -54,10 +54,10 @@ class ClientsTest(unittest.TestCase):
 
     def test_a_wait_spans_the_attempts_of_one_transaction(self):
         histories = [[*self.RETRIED, Attempt(20, 21)], [Attempt(10, 14)]]
-        self.assertEqual((2, 6), outcome(histories, since=10, limit=5))
+        self.assertEqual((2, 6, 1), outcome(histories, since=10, limit=5))
 
     def test_a_client_that_the_benchmark_ended_hangs(self):
-        failed, wait = outcome([[Attempt(10, 15, "timed out"), Attempt(15, 16)]], since=10, limit=5)
+        failed, wait, _ = outcome([[Attempt(10, 15, "timed out"), Attempt(15, 16)]], since=10, limit=5)
         self.assertEqual((1, math.inf), (failed, wait))
         results = results_of("echo cut wait", koi=Series([500]), keepalived=Series(unhealed=1))
         self.assertIn("| 500 ms | hangs (1 of 1) |", table.render(results, markdown=True))

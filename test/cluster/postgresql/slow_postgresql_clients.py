@@ -7,15 +7,17 @@ import unittest
 from application_case import ApplicationCase, missing_for_clients, settings, through
 
 from harness.pgclient import Connection, DatabaseError
-from harness.postgresql_site import APPLICATION, PATIENCE, VIP, PostgresqlSite, missing_for_postgresql
+from harness.postgresql_site import (
+    APPLICATION,
+    PATIENCE,
+    VIP,
+    PostgresqlSite,
+    missing_for_postgresql,
+    with_poolers,
+)
 
 MISSING = missing_for_postgresql() or missing_for_clients()
 NODES = "10.9.0.1,10.9.0.2,10.9.0.3"
-DEFINITION = f"""\
-service postgresql {{ template postgresql  pooler_nodes "{NODES}" }}
-service vip {{ template vip  address {VIP}/24 }}
-group pool {{ service pgbouncer {{ template pgbouncer  servers "{NODES}" }} }}
-"""
 
 
 @unittest.skipIf(MISSING, MISSING)
@@ -32,7 +34,7 @@ class ClientsTest(ApplicationCase):
             return connection.query("SELECT pg_is_in_recovery()") == [["f"]]
 
     def test_a_move_and_a_power_cut(self):
-        self.begin(PostgresqlSite(), DEFINITION, 5432)
+        self.begin(PostgresqlSite(), with_poolers(NODES.split(",")), 5432)
         # The next move then goes to a, so the first host of each list loses power.
         self.obeyed(self.site["b"], "move", "default", "b")
         self.await_master()

@@ -16,14 +16,10 @@ class SuspensionTest(SuspensionScenarios, ClusterCase):
             raise unittest.SkipTest(reason)
         cls.site = RedisSite(cls.names, ())  # Its writer needs a replica after a failover too.
         cls.addClassCleanup(cls.site.remove)
-        cls.site.folder.chmod(0o755)
 
     def install(self):
         self.site.install(TIMES, services=False)
-        file = self.site.folder / "cluster.conf"
-        file.write_text(self.site.definition())
-        self.site.execute("a", "koi", "status", "--wait", "90s")
-        self.site.execute("a", "koi", "apply", str(file), "--yes")
+        self.site.apply_first(self.site.definition())
 
     def use_connection(self):
         self.connection.call("PING")
