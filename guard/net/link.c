@@ -3,14 +3,17 @@
 
 #include <errno.h>
 #include <stdint.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <time.h>
 
 #include <linux/if.h>
 #include <linux/if_arp.h>
 #include <linux/ip.h>
 #include <linux/ipv6.h>
 
+#include "../common/base.h"
 #include "netlink.h"
 
 /* One of the interface's sysctls, which the kernel sends as an array for each family. */
@@ -63,4 +66,15 @@ bool set_promote_secondaries(int index, bool on) {
   end_nest(&request, ipv4);
   end_nest(&request, families);
   return send_request(&request, NULL, NULL);
+}
+
+uint64_t link_deadline(void) {
+  const char *millis = getenv("KOI_LINK_WAIT_MS");
+  return read_clock(CLOCK_MONOTONIC) + (millis == NULL ? 0 : strtoull(millis, NULL, 10)) * MILLI;
+}
+
+bool await_retry(uint64_t deadline) {
+  if (read_clock(CLOCK_MONOTONIC) >= deadline) return false;
+  nanosleep(&(struct timespec){.tv_nsec = RETRY_MS * MILLI}, NULL);
+  return true;
 }

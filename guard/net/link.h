@@ -5,8 +5,10 @@
 #define KOI_NET_LINK_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 enum { LINK_NAME_SIZE = 16, MAC_SIZE = 6 };
+enum { RETRY_MS = 50 };
 enum { LINK_POLL_MS = 250 }; /* the kernel may hold back the news of a lost carrier for a second */
 
 struct link {
@@ -26,5 +28,11 @@ bool find_link(const char *name, struct link *link);
 
 /* net.ipv4.conf.NAME.promote_secondaries; by netlink, because /proc/sys is often mounted read-only. */
 bool set_promote_secondaries(int index, bool on);
+
+/* Until when a step that begins now waits for a link that is down, by CLOCK_MONOTONIC. */
+uint64_t link_deadline(void);
+
+/* Sleeps for a moment. False: the deadline has passed. */
+bool await_retry(uint64_t deadline);
 
 #endif

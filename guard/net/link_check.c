@@ -168,7 +168,11 @@ static int run_verb(const char *verb, struct link_check *check, const char *subj
   if (strcmp(verb, "watch") == 0) return watch(check, subject);
   bool is_status = strcmp(verb, "status") == 0;
   if (is_status || strcmp(verb, "check") == 0) {
-    return read_interfaces(check, is_status) && check_gateway(check, is_status) ? DONE : FAILED;
+    uint64_t deadline = is_status ? link_deadline() : 0;
+    while (!read_interfaces(check, is_status) || !check_gateway(check, is_status)) {
+      if (!await_retry(deadline)) return FAILED;
+    }
+    return DONE;
   }
   report(subject, "unknown action '%s': expected status, watch or check", verb);
   return USAGE;

@@ -26,7 +26,6 @@ enum {
   FIRST_REPEAT_MS = 125, /* of the announcement; the interval doubles */
   LAST_REPEAT_MS = 32 * 1000,
   RECONFIGURATION_MS = 10 * 1000, /* enough for DHCP with a repeated request */
-  RETRY_MS = 50,
 };
 
 static bool remove_all_addresses(const struct vip_config *config) {
@@ -201,17 +200,26 @@ static enum attempt add_all(struct vip *vip, bool *changed) {
   return done ? ADDED : unique ? NOT_ADDED : NOT_UNIQUE;
 }
 
+/* Reads the node, once the links that this master had are up or have had their time to come back. */
+static bool await_links(struct vip *vip, uint64_t deadline) {
+  while (read_node(vip, true)) {
+    if (check_recorded_links(vip) != LINKS_DOWN || !await_retry(deadline)) return true;
+    report(vip->config->addresses[0].text, "waiting for its link to come back");
+  }
+  return false;
+}
+
 /*
  * A master that is promoted again waits for a network manager, as long as its links are up. The node's own
  * address must be back first: a virtual IP that came before it would be the source of the node's packets.
  * `status` must not wait instead, because the daemon counts the address as up until it answers (SAFETY P9).
  */
 static int promote(struct vip *vip) {
-  uint64_t deadline = read_clock(CLOCK_MONOTONIC) + RECONFIGURATION_MS * MILLI;
+  uint64_t deadline = read_clock(CLOCK_MONOTONIC) + RECONFIGURATION_MS * MILLI, links_due = link_deadline();
   bool changed = false;
-  while (read_node(vip, true)) {
+  while (await_links(vip, links_due)) {
     enum recorded_links links = check_recorded_links(vip);
-    bool may_wait = links != LINKS_LOST && read_clock(CLOCK_MONOTONIC) < deadline;
+    bool may_wait = links > LINKS_DOWN && read_clock(CLOCK_MONOTONIC) < deadline;
     enum attempt attempt = NOT_ADDED;
     if (may_wait && links == LINKS_UNCONFIGURED) {
       report(vip->config->addresses[0].text, "waiting up to %d s for the node's own address to come back",
@@ -249,9 +257,7 @@ static int probe_early(struct vip *vip) {
 
 /* What is valid is removed even if another argument is not. */
 static int run_removal(const struct vip_config *config, bool all_valid) {
-  bool gone = remove_all(config);
-  forget_links(config);
-  return !gone ? FAILED : all_valid ? DONE : USAGE;
+  return !remove_all(config) ? FAILED : all_valid ? DONE : USAGE;
 }
 
 static int check(struct vip *vip) { return read_node(vip, true) && place_all(vip, false) ? DONE : FAILED; }
@@ -389,25 +395,12 @@ static bool remember_links(struct vip *vip) {
   return true;
 }
 
-/* A master that can be suspended gives its link the time of its lease to come back. */
-static bool await_holdings(struct vip *vip, struct holdings *held) {
-  const char *millis = getenv("KOI_VIP_LINK_WAIT_MS");
-  uint64_t deadline = read_clock(CLOCK_MONOTONIC) + (millis == NULL ? 0 : strtoull(millis, NULL, 10)) * MILLI;
-  while (read_node(vip, true)) {
-    vip->last_link = (struct link){0};
-    if (find_holdings(vip, held)) return true;
-    if (read_clock(CLOCK_MONOTONIC) >= deadline) break;
-    nanosleep(&(struct timespec){.tv_nsec = RETRY_MS * MILLI}, NULL);
-  }
-  return false;
-}
-
 /* `needs_all`: a master that lacks something says STANDBY, so that it is promoted again. */
 static int state_of(struct vip *vip, bool needs_all) {
   struct holdings held;
-  if (!await_holdings(vip, &held)) return FAILED;
+  if (!await_links(vip, link_deadline()) || !find_holdings(vip, &held)) return FAILED;
   report_overridden_routes(vip);
-  bool recorded = check_recorded_links(vip) != LINKS_LOST;
+  bool recorded = check_recorded_links(vip) > LINKS_DOWN;
   if (held.all && !recorded && remember_links(vip)) record_links(vip); /* an earlier release promoted it */
   if (needs_all ? held.all : held.any) return MASTER;
   if (recorded) return STANDBY;
@@ -507,6 +500,7 @@ int run_vip(const char *verb, int count, char **arguments) {
   bool removes = strcmp(verb, "demote") == 0 || strcmp(verb, "stop") == 0;
   bool valid = parse_vip_arguments(count, arguments, removes, &config);
   int code = removes ? run_removal(&config, valid) : valid ? run_verb(verb, &config) : USAGE;
+  if (removes) forget_links(&config); /* not for leftovers: a suspended master needs the record to resume */
   free_vip_config(&config);
   return code;
 }

@@ -51,7 +51,8 @@ static enum recorded_links check_lines(const struct vip *vip, FILE *file) {
   for (size_t i = 0; i < config->address_count + config->route_count; i++) {
     int index, had_subnet;
     if (fscanf(file, "%d %d", &index, &had_subnet) != 2) return LINKS_LOST;
-    if (index != 0 && index != link.index && !(read_link(index, &link) && link.up)) return LINKS_LOST;
+    if (index != 0 && index != link.index && !read_link(index, &link)) return LINKS_LOST;
+    if (index != 0 && !link.up) return LINKS_DOWN;
     if (had_subnet && i < config->address_count && !is_in_own_subnet(vip, &config->addresses[i].ip, index)) {
       state = LINKS_UNCONFIGURED;
     }
@@ -68,7 +69,6 @@ enum recorded_links check_recorded_links(const struct vip *vip) {
   return state;
 }
 
-/* The leftovers of several services come in one list, so any address may have a record. */
 void forget_links(const struct vip_config *config) {
   char path[PATH_MAX];
   for (size_t i = 0; i < config->address_count; i++) {

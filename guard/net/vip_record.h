@@ -11,7 +11,8 @@
 #include "vip_placement.h"
 
 enum recorded_links {
-  LINKS_LOST,         /* one is down or gone, or there is no record */
+  LINKS_LOST,         /* one is gone, or there is no record */
+  LINKS_DOWN,
   LINKS_UNCONFIGURED, /* all are up, but the node lacks the own address that it had beside a virtual IP */
   LINKS_READY,
 };

@@ -15,9 +15,9 @@ class RestoringTest(VipCase):
         super().setUp()
         self.records = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="koi-records-")))
 
-    def step(self, *words, epoch=7):
+    def step(self, *words, epoch=7, link_wait=0):
         variables = f"KOI_VIP_RECORDS={self.records}", "KOI_IS_PROMOTED=1", f"KOI_EPOCH={epoch}"
-        return "a", "env", *variables, self.binary, "vip", *words
+        return "a", "env", *variables, f"KOI_LINK_WAIT_MS={link_wait}", self.binary, "vip", *words
 
     def waiting_promotion(self, *address):
         self.assertEqual((0, ""), self.on(*self.step("promote", *address)))
@@ -51,6 +51,32 @@ class RestoringTest(VipCase):
         self.assertEqual(93, self.on(*self.step("status", V6, epoch=8))[0])
         self.network.disable("a", "lan")
         self.assertEqual(93, self.on(*self.step("status", V6))[0])
+
+    def test_a_link_that_took_the_address_with_it_may_come_back(self):
+        self.assertEqual((0, ""), self.on(*self.step("promote", V6)))
+        self.network.disable("a", "lan")
+        self.assertEqual(93, self.on(*self.step("monitor", V6, link_wait=100))[0])
+        check = self.background(*self.step("monitor", V6, link_wait=600_000))
+        self.assertIn("waiting for its link", check.stdout.readline())
+        self.network.enable("a", "lan")
+        self.assertEqual(91, check.wait(PATIENCE))
+
+    def test_a_resumption_waits_for_the_link(self):
+        self.assertEqual((0, ""), self.on(*self.step("promote", V4)))
+        self.network.unplug("a", "lan")
+        self.assertEqual((0, ""), self.on(*self.step()[:-1], "remove", f"vip:{V4}"))
+        self.assertEqual(1, self.on(*self.step("promote", V4, link_wait=100))[0])
+        promotion = self.background(*self.step("promote", V4, link_wait=600_000))
+        self.assertIn("waiting for its link", promotion.stdout.readline())
+        self.network.heal()
+        self.assertEqual(0, promotion.wait(PATIENCE))
+
+    def test_a_check_of_the_link_waits_too(self):
+        self.network.unplug("a", "lan")
+        check = self.background(*self.step(link_wait=600_000)[:-1], "link", "status", "interface lan")
+        self.assertIn("no carrier", check.stdout.readline())
+        self.network.heal()
+        self.assertEqual(0, check.wait(PATIENCE))
 
     @slow
     def test_it_fails_if_the_own_address_stays_away(self):

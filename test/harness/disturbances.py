@@ -21,7 +21,8 @@ class Disturbance:
         chosen = nodes if self.everywhere else [master]
         try:
             cgroups.freeze(chosen, self.pauses)
-            network.set_links(chosen, "lan", "nomaster" if self.pauses else "down")
+            if not (self.pauses and self.everywhere):  # TCP's timers between the nodes would run on
+                network.set_links(chosen, "lan", "nomaster" if self.pauses else "down")
             time.sleep(self.seconds)
         finally:
             network.set_links(chosen, "lan", "master lan up")

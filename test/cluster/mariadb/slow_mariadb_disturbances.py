@@ -2,7 +2,7 @@
 
 import unittest
 
-from disturbance_scenarios import DisturbanceScenarios
+from disturbance_scenarios import DisturbanceScenarios, LongPauseScenarios
 
 from harness.case import ClusterCase
 from harness.mariadb_site import MariadbSite, missing_for_mariadb
@@ -23,3 +23,7 @@ class ThreeNodesTest(DisturbanceScenarios, ClusterCase):
 
 class WitnessTest(ThreeNodesTest):
     witnesses = ("c",)
+
+
+class LongPauseTest(LongPauseScenarios, ThreeNodesTest):
+    pass

@@ -4,7 +4,7 @@ import shutil
 import unittest
 from functools import partial
 
-from disturbance_scenarios import DisturbanceScenarios
+from disturbance_scenarios import DisturbanceScenarios, LongPauseScenarios
 from postgresql_case import PostgresqlCase
 
 from harness.pgclient import Connection
@@ -22,11 +22,15 @@ class WitnessTest(DisturbanceScenarios, PostgresqlCase):
 
     def install(self):
         self.site.install("", services=False)
-        self.site.apply_first(with_poolers(ADDRESSES))
+        self.site.apply_first(with_poolers(ADDRESSES) + "service link { template link  interface lan }")
 
     def ways(self, disturbance):
         ways, client = super().ways(disturbance), self.site.network.machine("client")
         for address in ADDRESSES if disturbance.seconds < POOLER_TIMEOUT else ():
             pooler = APPLICATION.replace(VIP, f"{address} port=6432")
-            ways[address] = partial(self.session, partial(Connection, pooler, 60, client))
+            ways[address] = partial(self.session, partial(Connection, pooler, namespace=client))
         return ways
+
+
+class LongPauseTest(LongPauseScenarios, PostgresqlCase):
+    pass

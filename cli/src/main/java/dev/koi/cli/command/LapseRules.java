@@ -64,8 +64,8 @@ final class LapseRules {
         });
     if (obstacle != null || !obstacles.isEmpty()) {
       addRule(group, "demoted, because " + (obstacle == null ? obstacles.getFirst() : obstacle));
-    } else if (roles.values().stream().allMatch(role -> role == SuspensionRole.UNAFFECTED)) {
-      addRule(group, "demoted, because no service has anything to suspend");
+    } else if (roles.isEmpty()) {
+      addRule(group, "demoted, because it has no service");
     } else {
       anySuspended = true;
       addRule(group, "suspended (" + String.join(", ", effects) + ")");

@@ -26,7 +26,7 @@ class ConfigCheckGroupsTest {
             "frozen: suspended (s is frozen)",
             "off: demoted, because s has `suspend false`",
             "plain: demoted, because s is not known to be safe to freeze",
-            "shared: demoted, because no service has anything to suspend",
+            "shared: suspended (s keeps running)",
             "left: demoted, because the group has leftovers");
     assertThat(check(groups).out())
         .contains("frozen, left, off, plain, shared: demoted, because a suspension needs");

@@ -38,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 /** Applies the decisions of {@link dev.koi.core.replication} to one group, for {@link Elector}. */
 final class ReplicaRules {
 
+  private static final Duration LONGEST_RECONNECTION = Duration.ofSeconds(20);
+
   /** A first grant waits for nodes that have just started, which ends without an event. */
   private static final Duration FIRST_GRANT_POLL = Duration.ofMillis(250);
 
@@ -120,7 +122,7 @@ final class ReplicaRules {
             replicas.lagLimit(),
             distant());
     timers =
-        new ReplicaTimers(succession.isDecidable() ? since : null, PersistentMap.empty(), null);
+        new ReplicaTimers(succession.isDecidable() ? since : null, PersistentMap.empty(), null, null);
     Succession.Outcome outcome = succession.decide(at.now().since(since));
     if (outcome instanceof Succession.Wait wait && wait.limit() != null) {
       recheck = since.plus(wait.limit());
@@ -190,7 +192,7 @@ final class ReplicaRules {
     for (Replica node : set.sync().standbys()) {
       Duration grace = SetChanges.grace(replicas.heard().standby(node, set.epoch()));
       if (grace != null && counts) {
-        Moment since = timers.unusable().getOrDefault(node, at.now());
+        Moment since = timers.unusable().getOrDefault(node, graceBegins());
         unusable.put(node, since);
         Moment due = since.plus(grace);
         if (at.now().isBefore(due)) {
@@ -200,7 +202,8 @@ final class ReplicaRules {
         }
       }
     }
-    timers = new ReplicaTimers(null, unusable, timers.recorded());
+    Moment silent = isSilent(set.master()) ? Objects.requireNonNullElse(timers.masterSilent(), at.now()) : null;
+    timers = new ReplicaTimers(null, unusable, timers.recorded(), silent);
     Set<NodeId> drainedNodes = at.agreed().spec().drained();
     ZoneStandbys zones = ZoneStandbys.of(set.master(), replicas.heard());
     ZoneStandbys.Exclusion local =
@@ -217,14 +220,20 @@ final class ReplicaRules {
 
   /** Whether a standby may be unusable only because its master is or was away (SAFETY S7). */
   private boolean isInterrupted(Replica master) {
-    if (at.agreed().level() < FeatureLevel.SUSPENSION) {
-      return false;
-    }
     Peer peer = at.heard().peer(master.id());
     GroupReport report = peer == null ? null : peer.group(name);
     Held held = report == null ? null : report.held();
-    return replicas.heard().report(master) == null
-        || (held != null && held.continuity() != Held.Continuity.STEADY);
+    return isSilent(master) || (held != null && held.continuity() != Held.Continuity.STEADY);
+  }
+
+  private boolean isSilent(Replica master) {
+    return at.agreed().level() >= FeatureLevel.SUSPENSION && replicas.heard().report(master) == null;
+  }
+
+  /** A standby doubles its wait between attempts, so after a silence it may need as long again. */
+  private Moment graceBegins() {
+    Moment silent = timers.masterSilent();
+    return silent == null ? at.now() : at.now().plus(at.now().since(silent)).min(at.now().plus(LONGEST_RECONNECTION));
   }
 
   /** At once while the set has no position of the master, and then at intervals. */
@@ -235,7 +244,7 @@ final class ReplicaRules {
     ReplicaSet next = null;
     if (!at.now().isBefore(due)) {
       next = SetChanges.recorded(set, replicas.heard());
-      timers = new ReplicaTimers(null, timers.unusable(), at.now());
+      timers = new ReplicaTimers(null, timers.unusable(), at.now(), timers.masterSilent());
       due = at.now().plus(LagLimit.RECORD_INTERVAL);
     }
     recheck = recheck == null ? due : recheck.min(due);

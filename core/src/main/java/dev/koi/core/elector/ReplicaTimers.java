@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
  * @param unusable while it has one: since when each of these standbys has not been following
  * @param recorded when the position of an asynchronous master was last committed; null if it was
  *     not
+ * @param masterSilent since when the master has not been heard; null while it is
  */
 public record ReplicaTimers(
-    @Nullable Moment decidable, SortedMap<Replica, Moment> unusable, @Nullable Moment recorded) {
+    @Nullable Moment decidable, SortedMap<Replica, Moment> unusable, @Nullable Moment recorded, @Nullable Moment masterSilent) {
 
-  static final ReplicaTimers NONE = new ReplicaTimers(null, PersistentMap.empty(), null);
+  static final ReplicaTimers NONE = new ReplicaTimers(null, PersistentMap.empty(), null, null);
 
   public ReplicaTimers {
     unusable = Collections.unmodifiableSortedMap(new TreeMap<>(unusable));

@@ -15,17 +15,17 @@ public final class SuspensionRules {
 
   /** What the guards may freeze (SAFETY S1); null if the group must be demoted instead. */
   public static @Nullable Scope scope(RunnerState state) {
-    if (!state.isMaster()) {
+    if (!state.isMaster() || state.services().isEmpty()) {
       return null;
     }
-    Scope widest = null;
+    Scope widest = Scope.EPOCH_TREE;
     for (ServiceRun service : state.services().values()) {
       if (!isUnaffected(service)) {
         Scope own = scope(service);
         if (own == null) {
           return null;
         }
-        widest = widest == null || own.isWiderThan(widest) ? own : widest;
+        widest = own.isWiderThan(widest) ? own : widest;
       }
     }
     return widest;
@@ -48,6 +48,14 @@ public final class SuspensionRules {
   public static boolean isUnaffected(RunnerState state, ServiceName name) {
     ServiceRun service = state.services().get(name);
     return service != null && isUnaffected(service);
+  }
+
+  /** Whether this launch checks a service of type link. */
+  public static boolean isLinkCheck(RunnerState state, long launch) {
+    return state.services().values().stream()
+        .filter(each -> each.spec().options().type() instanceof ServiceType.Link)
+        .map(ServiceRun::running)
+        .anyMatch(running -> running != null && running.id() == launch);
   }
 
   /** The scripts that it had at its promotion count too. */
@@ -79,10 +87,11 @@ public final class SuspensionRules {
     Running running = service.running();
     boolean checks = running != null && running.action() == Action.STATUS && phase.isUp();
     if (isUnaffected(service)) {
-      return running != null && checks && running.fate() == Running.Fate.FREE
-          ? checkedLater(turn, service)
-              .withRunning(running.doomed(Running.Fate.DROPPED, running.next()))
-          : service;
+      if (running != null && checks && running.fate() == Running.Fate.FREE) {
+        return checkedLater(turn, service)
+            .withRunning(running.doomed(Running.Fate.DROPPED, running.next()));
+      }
+      return turn.goal.isSuspended() ? service : checkedLater(turn, service);
     }
     boolean removed =
         isPromotedAddress(service)

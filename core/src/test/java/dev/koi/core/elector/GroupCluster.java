@@ -65,6 +65,7 @@ import java.util.TreeSet;
  *   maintenance db|b on|off [MS]   of a group, or of a node (one letter); MS: when it ends
  *   b silent|heard|late|punctual
  *   b db ready|unready|failed|deaf|stuck|stray|tame    deaf: takes no grant; stuck: does not release
+ *   b db resumed|steady  whether it has just come out of a suspension
  *   b remembers EPOCH    b has recorded an epoch from before this store
  *   restored             the state is as after `koi restore` on a, which begins to lead
  *   elected              a begins to lead again, and has not heard the silent nodes
@@ -82,6 +83,7 @@ final class GroupCluster {
     boolean ready = true;
     boolean deaf;
     boolean stuck;
+    Held.Continuity continuity = Held.Continuity.STEADY;
     boolean stray;
     boolean vip;
     final SortedMap<ServiceName, ServiceReport> checks = new TreeMap<>();
@@ -242,6 +244,8 @@ final class GroupCluster {
       }
       case "failed" -> worker.failed = now();
       case "deaf" -> worker.deaf = !worker.deaf;
+      case "resumed" -> worker.continuity = Held.Continuity.RESUMED;
+      case "steady" -> worker.continuity = Held.Continuity.STEADY;
       case "stuck" -> worker.stuck = !worker.stuck;
       default -> throw new IllegalArgumentException("unknown: " + how);
     }
@@ -309,7 +313,7 @@ final class GroupCluster {
     Holder holder = state.holder();
     worker.held = null;
     if (state.isHeldBy(Cast.node(name)) && !worker.deaf) {
-      worker.held = new Held(state.epoch(), holder.timing(), Held.Phase.PROMOTED);
+      worker.held = new Held(state.epoch(), holder.timing(), Held.Phase.PROMOTED, worker.continuity);
       term = term.renewed(group, now()).confirmed(group, false, now());
       if (state.recall() != null && !worker.stuck && !pending.blocks(group)) {
         propose(new Change.Released(group, state.epoch(), holder.incarnation()));

@@ -72,6 +72,7 @@ import java.util.function.Function;
  *   snapshot | rollback    of etcd; after the rollback a new leader cannot rule out a restore
  *   b barred | lag N|off   b never acknowledges; replication becomes asynchronous or synchronous
  *   pitr N [b] | cancel    the data is restored to N records; the user stops that
+ *   level N | pause MS   raises the level; the master is silent, and has a lease that outlasts it
  *   finalize | convert | steps    raises the level to 5; upgrades to a new major version; how far that is
  *   until STAGE            time passes until the upgrade has stored this stage
  *   b prepare ready|waiting|failed | b replays | waive | failback b    prepare has a time-out of 3 s
@@ -169,6 +170,8 @@ final class ReplicatedCluster {
       case "lag" -> limitLag(w[1]);
       case "pitr" -> beginRestore(w);
       case "finalize" -> commit(new Change.LevelRaised(FeatureLevel.REPLICA_UPGRADE));
+      case "level" -> commit(new Change.LevelRaised(Integer.parseInt(w[1])));
+      case "pause" -> pauseMaster(Long.parseLong(w[1]));
       case "convert" -> beginConversion();
       case "until" -> awaitStage(Upgrade.Stage.valueOf(w[1].toUpperCase(Locale.ROOT)));
       case "steps" -> running.steps().forEach(s -> said.add(s.state().word() + " " + s.action()));
@@ -184,6 +187,14 @@ final class ReplicatedCluster {
       }
     }
     return List.copyOf(said);
+  }
+
+  private void pauseMaster(long length) {
+    master().unheard = true;
+    for (long end = millis + length; millis < end; step()) {
+      hold(master(), group());
+    }
+    master().unheard = false;
   }
 
   private void declare(List<String> words) {

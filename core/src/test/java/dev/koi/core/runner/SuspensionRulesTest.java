@@ -100,4 +100,20 @@ class SuspensionRulesTest {
     end(stage.running("db", Action.STATUS), 1);
     assertThat(stage.state.failed()).isTrue();
   }
+
+  @Test
+  void aGroupWithNothingButAProxyIsSuspendedBecauseACutWouldKillIt() {
+    promote(PROXY);
+    assertThat(SuspensionRules.scope(stage.state)).isEqualTo(Suspension.Scope.EPOCH_TREE);
+  }
+
+  @Test
+  void aProxyIsNotCheckedBeforeTheAddressesCanBeBack() {
+    promote(DATABASE, PROXY);
+    stage.goal = new Goal.Master(EPOCH, false, true);
+    pass(1);
+    stage.goal = new Goal.Master(EPOCH, true);
+    pass(10_000);
+    assertThat(stage.running("proxy", Action.STATUS)).isNull();
+  }
 }

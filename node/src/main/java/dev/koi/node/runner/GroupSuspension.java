@@ -11,10 +11,14 @@ import dev.koi.core.tenure.Interruption;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.guarding.GuardSide;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the guards the permit to suspend one group, and has them resume it (SAFETY S1, S4). */
 final class GroupSuspension {
+
+  /** It is a candidate meanwhile, so a long lease does not lengthen this. */
+  private static final Duration STANDBY_LINK_WAIT = Duration.ofSeconds(1);
 
   private final Self self;
   private final WorkerState worker;
@@ -42,6 +46,22 @@ final class GroupSuspension {
         && orders.level() >= FeatureLevel.SUSPENSION
         && cluster.allowsSuspension()
         && guards.hasCgroups();
+  }
+
+  /** How long the steps of virtual IPs and link checks wait for a link that is down. */
+  long linkWaitMillis() {
+    RunnerLease lease = worker.lease();
+    return isAvailable() ? (lease == null ? STANDBY_LINK_WAIT : lease.timing().soft()).toMillis() : 0;
+  }
+
+  /**
+   * Whether a check that has failed is repeated. A node that hears no leader gains nothing by
+   * stopping its services for a lost link, and the switch may be out for all.
+   */
+  boolean excusesFailure(long launch) {
+    return !worker.hearsLeader()
+        && isAvailable()
+        && SuspensionRules.isLinkCheck(worker.services(), launch);
   }
 
   /** Brings the cell in line with the lease and the services. Call it before any launch. */

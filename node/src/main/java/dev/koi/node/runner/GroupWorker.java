@@ -181,6 +181,7 @@ final class GroupWorker implements WorkerState {
     Scripts scripts = new WorkerScripts(ports.scripts(), group, serial);
     this.guards =
         new GuardSide(group, assignment.guarded(), watchmen, scripts, diary, before, remains);
+    this.suspension = new GroupSuspension(self, this, guards);
     this.launching =
         new Launching(
             scripts,
@@ -193,8 +194,8 @@ final class GroupWorker implements WorkerState {
             this::leaseWaitMillis,
             this::peerVariables,
             this::distantVariables,
-            this::baseTree);
-    this.suspension = new GroupSuspension(self, this, guards);
+            this::baseTree,
+            suspension::linkWaitMillis);
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
     this.replication =
@@ -573,6 +574,9 @@ final class GroupWorker implements WorkerState {
       diary.scripts().ended(group, end.launch(), shown, now);
       boolean answers = shown.ending().equals(new Ending.Exited(0)); // such as a position
       replica().ended(end.launch(), answers ? end.report() : shown, now);
+      if (shown.ending().equals(new Ending.Exited(1)) && suspension.excusesFailure(end.launch())) {
+        repeatChecks(now);
+      }
       feed(new RunnerInput.Ended(end.launch(), shown), now);
     }
   }

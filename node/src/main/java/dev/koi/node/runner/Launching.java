@@ -39,7 +39,8 @@ record Launching(
     LongSupplier leaseWaitMillis,
     BiFunction<ServiceName, Moment, Map<String, String>> peers,
     Function<Moment, Map<String, String>> distant,
-    Function<ServiceName, Scripts.Tree> baseTree) {
+    Function<ServiceName, Scripts.Tree> baseTree,
+    LongSupplier linkWaitMillis) {
 
   /** With {@code fence}, a package's promote calls the script's {@code fence} before its {@code start}. */
   void act(
@@ -82,14 +83,12 @@ record Launching(
     Map<String, String> environment = new TreeMap<>(l.environment());
     environment.put("KOI_MASTER", master == null ? "" : master.text());
     environment.put("KOI_LEASE_MS", Long.toString(tenure.millisLeft(now)));
+    if (l.command().getFirst().equals(Scripts.LAUNCHER) && List.of("vip", "link").contains(l.command().get(1))) {
+      environment.put("KOI_LINK_WAIT_MS", Long.toString(linkWaitMillis.getAsLong()));
+    }
     if (l.action() == Action.STATUS) {
       environment.put("KOI_FEATURE_LEVEL", Integer.toString(featureLevel.getAsInt()));
       environment.put("KOI_LEASE_WAIT_MS", Long.toString(leaseWaitMillis.getAsLong()));
-      RunnerLease lease = tenure.lease();
-      boolean builtIn = l.command().getFirst().equals(Scripts.LAUNCHER) && l.command().get(1).equals("vip");
-      if (builtIn && lease != null && guards.suspension().isPermitted()) {
-        environment.put("KOI_VIP_LINK_WAIT_MS", Long.toString(lease.timing().soft().toMillis()));
-      }
       if (replica.awaitsNextMaster(l.service())) {
         environment.put("KOI_MASTER", "");
       }
