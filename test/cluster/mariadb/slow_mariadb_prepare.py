@@ -45,6 +45,13 @@ class PrepareTest(ScriptsCase):
         expected = rf"^KOI_READABLE {applied}\nKOI_VERSION \d+\.\d+\n{applied + 1}$"
         self.assertRegex(b.run("./position", KOI_POSITION="final"), expected)
 
+    def test_final_position_tells_of_a_crash_but_not_of_a_shutdown(self):
+        self.form(self.b)
+        self.a.kill()
+        self.b.run("./stop")
+        self.assertIn("KOI_READABLE 0\n", self.a.run("./position", KOI_POSITION="final"))
+        self.assertNotIn("KOI_READABLE", self.b.run("./position", KOI_POSITION="final"))
+
     def test_drill_learns_of_a_dump_on_a_standby(self):
         a, b = self.a, self.b
 

@@ -800,7 +800,8 @@ public final class Elector {
         }
         List<Survey.Entry> answers = replicas.survey().entries();
         boolean named = group.target() != null;
-        reasons.add(new ElectorReason.ReplicaGranted(name, set, named, answers, grant.lag()));
+        reasons.add(
+            new ElectorReason.ReplicaGranted(name, set, named, answers, grant.lag(), rules.passedOver()));
       }
     }
   }

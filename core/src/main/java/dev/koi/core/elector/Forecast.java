@@ -255,7 +255,8 @@ public final class Forecast {
     SortedMap<GroupName, ReplicaTimers> timers = new TreeMap<>();
     timers.put(
         name,
-        new ReplicaTimers(at.now().minus(Succession.WAIT_FOR_MOVE), PersistentMap.empty(), null, null));
+        new ReplicaTimers(
+            at.now().minus(Succession.WAIT_FOR_MOVE), PersistentMap.empty(), null, null));
     Leadership next =
         at.leadership()
             .decided(

@@ -138,7 +138,10 @@ public record RankingMove(
         : this;
   }
 
-  /** A promotion is not interrupted, and a silent master's checks say nothing. After a suspension its checks may need longer than those of the others, as a BGP session does. */
+  /**
+   * A promotion is not interrupted, and a silent master's checks say nothing. After a suspension
+   * its checks may need longer than those of the others, as a BGP session does.
+   */
   private static boolean isMaster(Situation at, GroupName name, Peer holder) {
     GroupReport report = holder.group(name);
     Held held = report == null ? null : report.held();

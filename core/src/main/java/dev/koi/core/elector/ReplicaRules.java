@@ -15,6 +15,7 @@ import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Condition;
 import dev.koi.core.replication.DrainedStandbys;
 import dev.koi.core.replication.LagLimit;
+import dev.koi.core.replication.PassedOver;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
@@ -49,6 +50,7 @@ final class ReplicaRules {
 
   private ReplicaTimers timers;
   private @Nullable Moment recheck;
+  private @Nullable PassedOver passedOver;
   private boolean awaitsPositions;
 
   ReplicaRules(Situation at, GroupName name, GroupReplicas replicas) {
@@ -122,8 +124,10 @@ final class ReplicaRules {
             replicas.lagLimit(),
             distant());
     timers =
-        new ReplicaTimers(succession.isDecidable() ? since : null, PersistentMap.empty(), null, null);
+        new ReplicaTimers(
+            succession.isDecidable() ? since : null, PersistentMap.empty(), null, null);
     Succession.Outcome outcome = succession.decide(at.now().since(since));
+    passedOver = outcome instanceof Succession.Grant grant ? succession.passedOver(grant) : null;
     if (outcome instanceof Succession.Wait wait && wait.limit() != null) {
       recheck = since.plus(wait.limit());
     } else if (replicas.survey().absent().containsValue(new Condition.Pending())) {
@@ -150,6 +154,11 @@ final class ReplicaRules {
             peer -> acceptsLoss ? peer.card().distant() : DistantNodes.needsOrder(at, peer, name))
         .map(peer -> peer.card().name())
         .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  /** Of the grant that was decided last. */
+  @Nullable PassedOver passedOver() {
+    return passedOver;
   }
 
   /** The set that is committed with this grant. */
@@ -202,7 +211,8 @@ final class ReplicaRules {
         }
       }
     }
-    Moment silent = isSilent(set.master()) ? Objects.requireNonNullElse(timers.masterSilent(), at.now()) : null;
+    Moment silent =
+        isSilent(set.master()) ? Objects.requireNonNullElse(timers.masterSilent(), at.now()) : null;
     timers = new ReplicaTimers(null, unusable, timers.recorded(), silent);
     Set<NodeId> drainedNodes = at.agreed().spec().drained();
     ZoneStandbys zones = ZoneStandbys.of(set.master(), replicas.heard());
@@ -227,13 +237,16 @@ final class ReplicaRules {
   }
 
   private boolean isSilent(Replica master) {
-    return at.agreed().level() >= FeatureLevel.SUSPENSION && replicas.heard().report(master) == null;
+    return at.agreed().level() >= FeatureLevel.SUSPENSION
+        && replicas.heard().report(master) == null;
   }
 
   /** A standby doubles its wait between attempts, so after a silence it may need as long again. */
   private Moment graceBegins() {
     Moment silent = timers.masterSilent();
-    return silent == null ? at.now() : at.now().plus(at.now().since(silent)).min(at.now().plus(LONGEST_RECONNECTION));
+    return silent == null
+        ? at.now()
+        : at.now().plus(at.now().since(silent)).min(at.now().plus(LONGEST_RECONNECTION));
   }
 
   /** At once while the set has no position of the master, and then at intervals. */

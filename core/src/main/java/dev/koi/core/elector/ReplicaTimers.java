@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * @param masterSilent since when the master has not been heard; null while it is
  */
 public record ReplicaTimers(
-    @Nullable Moment decidable, SortedMap<Replica, Moment> unusable, @Nullable Moment recorded, @Nullable Moment masterSilent) {
+    @Nullable Moment decidable,
+    SortedMap<Replica, Moment> unusable,
+    @Nullable Moment recorded,
+    @Nullable Moment masterSilent) {
 
   static final ReplicaTimers NONE = new ReplicaTimers(null, PersistentMap.empty(), null, null);
 

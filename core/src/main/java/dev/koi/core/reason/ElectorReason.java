@@ -9,6 +9,7 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Condition;
+import dev.koi.core.replication.PassedOver;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.Survey;
 import java.time.Duration;
@@ -80,7 +81,8 @@ public sealed interface ElectorReason extends Reason {
    * @param lag behind the last known position of an asynchronous master; null if no write can be lost
    */
   record ReplicaGranted(
-      GroupName group, ReplicaSet set, boolean named, List<Survey.Entry> answers, @Nullable Long lag)
+      GroupName group, ReplicaSet set, boolean named, List<Survey.Entry> answers, @Nullable Long lag,
+      @Nullable PassedOver passedOver)
       implements ElectorReason {}
 
   /** The grant that follows needed {@code --accept-data-loss}. */

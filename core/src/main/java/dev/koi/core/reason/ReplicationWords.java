@@ -3,6 +3,7 @@ package dev.koi.core.reason;
 import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Condition;
 import dev.koi.core.replication.LagLimit;
+import dev.koi.core.replication.PassedOver;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.replication.Survey;
 import dev.koi.core.replication.SyncAssignment;
@@ -95,15 +96,19 @@ public final class ReplicationWords {
   }
 
   private static String chosen(ElectorReason.ReplicaGranted reason) {
-    for (Survey.Entry entry : reason.answers()) {
-      if (entry.condition() instanceof Condition.Usable usable
-          && usable.position().isAfter(reason.set().start())) {
-        return "ready; "
-            + entry.node()
-            + " has a higher position, but is not ready or is chosen last";
-      }
+    PassedOver higher = reason.passedOver();
+    if (higher == null) {
+      return "ready, with the highest position";
     }
-    return "ready, with the highest position";
+    String cause =
+        switch (higher.cause()) {
+          case NO_CANDIDATE -> "cannot be master now";
+          case LAST_RESORT -> "is chosen last";
+          case DISTANT -> "is distant";
+          case NEWER_VERSION -> "has a version that a standby cannot follow";
+          case MUST_RECOVER -> "must first recover from a crash";
+        };
+    return "ready; " + higher.node() + " has a higher position, but " + cause;
   }
 
   /** What an asynchronous failover has lost, as a sentence. */

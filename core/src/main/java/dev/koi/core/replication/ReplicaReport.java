@@ -77,8 +77,8 @@ public record ReplicaReport(
    * @param position null if the call failed
    * @param reached if it failed: the highest position that the replica is known to have had; null
    *     if it has lost data since. It proves nothing, and only guides {@code --accept-data-loss}
-   * @param backlog how much of its data it must still apply before it can serve. It only breaks
-   *     ties
+   * @param backlog how much of its data it must still apply before it can serve. It only orders the
+   *     replicas that have every acknowledged write
    * @param version of a service whose replicas cannot follow a newer master, as 1000 × major +
    *     minor; 0 if it does not say
    */

@@ -2,6 +2,7 @@ package dev.koi.core.replication;
 
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ZoneName;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
@@ -156,14 +157,19 @@ public record Succession(
   }
 
   private Outcome highest(boolean patient) {
-    Replica best =
-        best(
-            node -> survey.asCandidate(node) instanceof Condition.Usable,
-            Comparator.comparing(this::isNearby)
-                .thenComparing(this::olderStandbys, Comparator.reverseOrder())
-                .thenComparing(byPosition()));
+    Comparator<Replica> order =
+        Comparator.comparing(this::isNearby)
+            .thenComparing(this::olderStandbys, Comparator.reverseOrder())
+            .thenComparing(byPosition());
+    Replica best = best(node -> survey.asCandidate(node) instanceof Condition.Usable, order);
     if (best != null) {
-      return new Grant(best, Objects.requireNonNull(answer(best)), false);
+      List<Replica> sooner = soonerThan(best);
+      Replica standby = best(sooner::contains, order);
+      if (standby == null && !sooner.isEmpty() && patient) {
+        return awaits(sooner.getFirst()); // It is not ready before its status has seen the vacancy.
+      }
+      Replica chosen = standby == null ? best : standby;
+      return new Grant(chosen, Objects.requireNonNull(answer(chosen)), false);
     }
     best = best(node -> toleratedLag(node) != null, byPosition());
     if (best != null) {
@@ -177,6 +183,71 @@ public record Succession(
     return best == null
         ? new Wait(blocker(), null)
         : new Grant(best, Objects.requireNonNull(start(best)), true);
+  }
+
+  /** Null if no replica is higher than this grant, or an administrator's order has decided it. */
+  public @Nullable PassedOver passedOver(Grant grant) {
+    return survey.conditions().keySet().stream()
+        .filter(_ -> target == null && !grant.mayLose())
+        .filter(
+            node ->
+                survey.conditions().get(node) instanceof Condition.Usable(Position position)
+                    && position.isAfter(grant.start()))
+        .map(node -> new PassedOver(node.name(), whyNot(node, grant.to())))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private PassedOver.Cause whyNot(Replica node, Replica chosen) {
+    if (!candidates.contains(node)) {
+      return PassedOver.Cause.NO_CANDIDATE;
+    }
+    if (lastResort.contains(node)) {
+      return PassedOver.Cause.LAST_RESORT;
+    }
+    if (!isNearby(node)) {
+      return PassedOver.Cause.DISTANT;
+    }
+    return olderStandbys(node) > olderStandbys(chosen)
+        ? PassedOver.Cause.NEWER_VERSION
+        : PassedOver.Cause.MUST_RECOVER;
+  }
+
+  /**
+   * If this is the last master and must recover from a crash: the standbys that have every
+   * acknowledged write and less to apply. None if writes would wait for that master anyway.
+   */
+  private List<Replica> soonerThan(Replica master) {
+    ReplicaSet set = survey.set();
+    if (set == null || !set.promoted() || set.required() == 0 || !master.equals(set.master())) {
+      return List.of();
+    }
+    List<Replica> standbys =
+        survey.conditions().keySet().stream()
+            .filter(node -> !node.equals(master) && isNearby(node))
+            .filter(node -> survey.conditions().get(node) instanceof Condition.Usable)
+            .toList();
+    return standbys.stream()
+        .filter(node -> survey.asCandidate(node) instanceof Condition.Usable)
+        .filter(node -> !lastResort.contains(node) && olderStandbys(node) <= olderStandbys(master))
+        .filter(node -> finalAnswer(node).backlog() < finalAnswer(master).backlog())
+        .filter(node -> takesWrites(node, standbys))
+        .toList();
+  }
+
+  private boolean takesWrites(Replica master, List<Replica> replicas) {
+    ReplicationPolicy policy = Objects.requireNonNull(heard.report(master)).policy();
+    List<Replica> standbys =
+        replicas.stream()
+            .filter(node -> !node.equals(master))
+            .filter(node -> Objects.requireNonNull(heard.report(node)).policy().mayAcknowledge())
+            .toList();
+    ZoneName zone = heard.zones().get(master);
+    boolean lacksZone =
+        policy.otherZone() == OtherZone.REQUIRE
+            && zone != null
+            && standbys.stream().allMatch(node -> zone.equals(heard.zones().get(node)));
+    return !policy.blocks() || (standbys.size() >= policy.syncReplicas() && !lacksZone);
   }
 
   private Outcome named(Replica node, boolean patient) {

@@ -313,7 +313,8 @@ final class GroupCluster {
     Holder holder = state.holder();
     worker.held = null;
     if (state.isHeldBy(Cast.node(name)) && !worker.deaf) {
-      worker.held = new Held(state.epoch(), holder.timing(), Held.Phase.PROMOTED, worker.continuity);
+      worker.held =
+          new Held(state.epoch(), holder.timing(), Held.Phase.PROMOTED, worker.continuity);
       term = term.renewed(group, now()).confirmed(group, false, now());
       if (state.recall() != null && !worker.stuck && !pending.blocks(group)) {
         propose(new Change.Released(group, state.epoch(), holder.incarnation()));

@@ -51,7 +51,9 @@ final class GroupSuspension {
   /** How long the steps of virtual IPs and link checks wait for a link that is down. */
   long linkWaitMillis() {
     RunnerLease lease = worker.lease();
-    return isAvailable() ? (lease == null ? STANDBY_LINK_WAIT : lease.timing().soft()).toMillis() : 0;
+    return isAvailable()
+        ? (lease == null ? STANDBY_LINK_WAIT : lease.timing().soft()).toMillis()
+        : 0;
   }
 
   /**

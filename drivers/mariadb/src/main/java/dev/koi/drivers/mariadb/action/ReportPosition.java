@@ -82,6 +82,11 @@ public record ReportPosition(Instance db, KeptConnection local) {
     }
     if (isFinal && server.isReady() && !server.isPrimary()) {
       reportBacklog(server, state);
+    } else if (isFinal
+        && server.hasCrashed()
+        && !db.has(Marker.UNPROTECTED)
+        && !history.isBroken()) {
+      db.out().line("KOI_READABLE 0");
     }
     if (isFinal) {
       reportVersion(server);

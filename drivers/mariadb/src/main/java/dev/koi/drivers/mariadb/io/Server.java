@@ -22,6 +22,11 @@ public record Server(Instance db) {
     return Text.isNumber(pid) && isServer(Long.parseLong(pid));
   }
 
+  /** A shutdown removes its PID file. */
+  public boolean hasCrashed() {
+    return !isRunning() && Files.exists(db.state("server.pid"));
+  }
+
   /** It writes its own PID file when it has recovered and listens. */
   public boolean isReady() {
     return isRunning() && Disk.firstLine(db.state("server.pid")).equals(db.read(Marker.PID));

@@ -72,6 +72,10 @@ public record ReportPosition(Instance pg, Monitor monitor) {
     }
     List<Position> replayed = new ArrayList<>();
     Position position = new Positions(pg).readFinal(control, replayed::add);
+    boolean hasOwnCommits = pg.call().flag("ALLOW_ASYNC_COMMITS") || pg.has(Marker.UNPROTECTED);
+    if (replayed.isEmpty()) {
+      WalRules.recoveryStart(control.redo(), position, hasOwnCommits).ifPresent(replayed::add);
+    }
     replayed.stream()
         .filter(readable -> WalRules.delaysPromotion(readable, position))
         .forEach(readable -> pg.out().line("KOI_READABLE " + readable.text()));

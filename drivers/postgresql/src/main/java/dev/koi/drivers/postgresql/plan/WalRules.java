@@ -97,6 +97,14 @@ public final class WalRules {
     return end.lsn() - replayed.lsn() > NEGLIGIBLE_BACKLOG_BYTES;
   }
 
+  /**
+   * From where a server that does not answer must replay, which lets a standby with less data come
+   * first. Empty if this one may have commits that waited for no standby.
+   */
+  public static Optional<Position> recoveryStart(long redo, Position end, boolean hasOwnCommits) {
+    return hasOwnCommits ? Optional.empty() : Optional.of(new Position(end.timeline(), redo));
+  }
+
   /** Whether replay takes so long that the master could give up a slot that stands still. */
   public static boolean isLongReplay(long bytes, Segments segments) {
     return bytes > SHORT_BACKLOG_SEGMENTS * segments.size();

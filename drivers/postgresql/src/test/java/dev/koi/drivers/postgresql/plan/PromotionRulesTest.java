@@ -105,4 +105,11 @@ class PromotionRulesTest {
     var call = Examples.call("promote", "KOI_SYNC_STANDBYS=y KOI_SET_MEMBERS=z KOI_REPLICAS=d");
     assertThat(Standbys.wantedSlots(call)).containsExactly("koi_y", "koi_z", "koi_d");
   }
+
+  @Test
+  void aCrashedServerNamesItsRecoveryUnlessItMayHaveCommitsOfItsOwn() {
+    Position end = new Position(3, 900);
+    assertThat(WalRules.recoveryStart(40, end, false)).contains(new Position(3, 40));
+    assertThat(WalRules.recoveryStart(40, end, true)).isEmpty();
+  }
 }
