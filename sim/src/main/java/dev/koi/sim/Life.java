@@ -253,6 +253,7 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.Found f ->
           scene.trace().say(node.name(), () -> "<- found " + f.services().size() + " services");
       case Event.SaveFailed _,
+          Event.DiskStalled _,
           Event.Progressed _,
           Event.Surveyed _,
           Event.Unread _,
@@ -287,6 +288,7 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.FromEtcd e -> e.ticket();
       case Event.SaveFailed f -> ~f.ticket();
       case Event.Ended e -> e.launch() * 31 + e.report().hashCode();
+      case Event.DiskStalled s -> s.hashCode();
       case Event.Progressed p -> p.hashCode();
       case Event.Surveyed s -> s.ticket() * 31 + s.alive().hashCode();
       case Event.Found f -> f.services().size();

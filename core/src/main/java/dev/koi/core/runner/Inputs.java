@@ -21,6 +21,8 @@ final class Inputs {
       case RunnerInput.Found found -> found(turn, found.services(), found.copiesOfRemoved());
       case RunnerInput.Ended ended -> ended(turn, ended);
       case RunnerInput.Progressed progress -> progressed(turn, progress);
+      case RunnerInput.DiskStalled stall ->
+          turn.services.replaceAll((_, service) -> diskStalled(service, stall.launchId()));
       case RunnerInput.Surveyed surveyed -> surveyed(turn, surveyed);
       case RunnerInput.Tree tree -> turn.inhabited = tree.inhabited();
       case RunnerInput.Clean _ -> clean(turn);
@@ -42,6 +44,13 @@ final class Inputs {
     return running != null && running.fate() == Running.Fate.FREE && service.phase().isUp()
             && running.action() == Action.STATUS
         ? service.withRunning(running.doomed(Running.Fate.DROPPED, turn.now.plus(running.given())))
+        : service;
+  }
+
+  private static ServiceRun diskStalled(ServiceRun service, long launchId) {
+    Running running = service.running();
+    return running != null && running.id() == launchId && service.phase().isUp()
+        ? service.withRunning(running.extendedForDisk())
         : service;
   }
 

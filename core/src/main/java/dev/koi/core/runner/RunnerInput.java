@@ -31,6 +31,9 @@ public sealed interface RunnerInput {
   /** A script that runs has reported other progress than before. */
   record Progressed(long launchId, String text) implements RunnerInput {}
 
+  /** A disk stalls while this check runs. */
+  record DiskStalled(long launchId) implements RunnerInput {}
+
   /** Which of the surveyed sessions still have a process. */
   record Surveyed(long ticket, Set<Long> alive) implements RunnerInput {
 

@@ -23,6 +23,8 @@ record Running(
     Fate fate,
     boolean killed) {
 
+  private static final Duration DISK_STALL_TIMEOUT = Duration.ofSeconds(60);
+
   static Running begun(long id, Action action, Script script, Moment now, Duration given) {
     return new Running(id, action, script, now, given, now.plus(given), Fate.FREE, false);
   }
@@ -53,6 +55,13 @@ record Running(
 
   Running progressed(Moment now) {
     return begun(id, action, script, now, given);
+  }
+
+  /** Most stalls end by themselves, and a server that waits for its disk cannot be stopped anyway. */
+  Running extendedForDisk() {
+    return fate == Fate.FREE && action == Action.STATUS && given.compareTo(DISK_STALL_TIMEOUT) < 0
+        ? begun(id, action, script, begun, DISK_STALL_TIMEOUT)
+        : this;
   }
 
   Running bounded(Moment bound) {

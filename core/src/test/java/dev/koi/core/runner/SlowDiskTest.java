@@ -95,6 +95,57 @@ class SlowDiskTest {
     assertThat(stage.state.releasable()).isTrue();
   }
 
+  @Test
+  void aCheckGetsAMinuteOnAStalledDiskAndTheNextOneItsUsualTime() {
+    long check = beginCheck(30);
+    stall(check, 59);
+    end("db", Action.STATUS);
+    pass(10);
+    assertThat(stage.state.isMaster()).isTrue();
+
+    long next = stage.running("db", Action.STATUS).id();
+    stall(check, 32);
+    assertThat(stage.killed).contains(next).doesNotContain(check);
+  }
+
+  @Test
+  void aStallThatLastsEndsTheCheck() {
+    long check = beginCheck(30);
+    stall(check, 62);
+    assertThat(stage.killed).contains(check);
+  }
+
+  @Test
+  void aStallShortensNoTimeOut() {
+    stall(beginCheck(120), 119);
+    assertThat(stage.killed).isEmpty();
+  }
+
+  @Test
+  void aStallGivesADemoteNoTime() {
+    long demote = beginMove();
+    stall(demote, 32);
+    assertThat(stage.killed).contains(demote);
+  }
+
+  private void stall(long launch, int seconds) {
+    for (int i = 0; i < seconds; i++) {
+      pass(1);
+      stage.step(new RunnerInput.DiskStalled(launch));
+    }
+  }
+
+  private long beginCheck(int seconds) {
+    var timeouts = Map.of("status", Duration.ofSeconds(seconds));
+    var options =
+        new ServiceOptions(
+            new ServiceType.Scripts(), null, Map.of(), null, timeouts, null, 1, 1, null, List.of());
+    grant(Stage.spec("db", 50, Map.of(Action.STATUS, "1"), false).with(options));
+    end("db", Action.STATUS);
+    pass(10);
+    return stage.running("db", Action.STATUS).id();
+  }
+
   private void killDemote() {
     blocked.add(beginMove());
     pass(32);

@@ -58,6 +58,7 @@ final class Dispatcher {
           node.fenceDevices.ended(e, now);
         }
       }
+      case Event.DiskStalled s -> node.runner.diskStalled(s.launch(), now);
       case Event.Progressed p -> node.runner.progressed(p, now);
       case Event.Surveyed s -> node.runner.surveyed(s, now);
       case Event.Guarded g -> {

@@ -45,6 +45,9 @@ public sealed interface Event {
   /** A script that runs has reported other progress than before. */
   record Progressed(long launch, String text) implements Event {}
 
+  /** A disk stalls while this check of a template runs. */
+  record DiskStalled(long launch) implements Event {}
+
   /** Which of the surveyed scripts' sessions still have a process. */
   record Surveyed(long ticket, Set<Long> alive) implements Event {
 

@@ -64,6 +64,7 @@ public final class ChannelScripts implements Scripts, AutoCloseable {
   private final RealEntropy entropy = new RealEntropy();
   private final Map<Check, Offer> offers = new HashMap<>();
   private final Map<Long, Call> calls = new HashMap<>();
+  private final DiskStallWatch stalls;
   private @Nullable ChannelSocket socket;
   private boolean unavailable;
 
@@ -74,6 +75,7 @@ public final class ChannelScripts implements Scripts, AutoCloseable {
     this.runDir = runDir;
     this.inbox = inbox;
     this.log = log;
+    stalls = new DiskStallWatch(inbox);
   }
 
   @Override
@@ -83,6 +85,9 @@ public final class ChannelScripts implements Scripts, AutoCloseable {
       scripts.launch(launch);
     } else if (!ask(launch)) {
       scripts.launch(listens() ? offered(launch) : launch);
+    }
+    if (ChannelRules.action(launch).equals("status") && !launch.reserved() && !unavailable) {
+      stalls.add(launch);
     }
   }
 
@@ -228,6 +233,7 @@ public final class ChannelScripts implements Scripts, AutoCloseable {
     @Override
     public void tick() {
       synchronized (ChannelScripts.this) {
+        stalls.tick(id -> calls.containsKey(id) || scripts.isRunning(id), scripts.launcherPid());
         for (Call call : List.copyOf(calls.values())) {
           if (++call.silentTicks > SILENT_TICKS) {
             runScriptInstead(call);
@@ -282,6 +288,7 @@ public final class ChannelScripts implements Scripts, AutoCloseable {
   @Override
   public synchronized void close() throws IOException {
     unavailable = true;
+    stalls.close();
     calls.clear();
     offers.values().forEach(this::withdraw);
     offers.clear();

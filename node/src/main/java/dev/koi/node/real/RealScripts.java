@@ -259,6 +259,11 @@ public final class RealScripts implements Scripts, AutoCloseable {
     }
   }
 
+  synchronized boolean isRunning(long id) {
+    Launched l = launched.get(id);
+    return l != null && l.running;
+  }
+
   private Set<Long> known(Set<Long> ids) {
     return ids.stream().filter(launched::containsKey).collect(Collectors.toSet());
   }

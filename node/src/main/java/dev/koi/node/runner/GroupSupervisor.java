@@ -619,6 +619,12 @@ public final class GroupSupervisor {
     }
   }
 
+  public void diskStalled(long launch, Moment now) {
+    if (WorkerScripts.isOfWorker(launch)) {
+      deliver(ownerOf(launch), worker -> worker.diskStalled(WorkerScripts.local(launch), now));
+    }
+  }
+
   public void surveyed(Event.Surveyed answer, Moment now) {
     Set<Long> alive = new TreeSet<>();
     answer.alive().forEach(id -> alive.add(WorkerScripts.local(id)));

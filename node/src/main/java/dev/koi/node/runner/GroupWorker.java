@@ -592,6 +592,10 @@ final class GroupWorker implements WorkerState {
     feed(new RunnerInput.Progressed(launch, text), now);
   }
 
+  void diskStalled(long launch, Moment now) {
+    feed(new RunnerInput.DiskStalled(launch), now);
+  }
+
   void surveyed(long ticket, Set<Long> alive, Moment now) {
     feed(new RunnerInput.Surveyed(ticket, alive), now);
   }
