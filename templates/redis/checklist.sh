@@ -25,7 +25,12 @@ run_checklist() {
   ((EPOCHSECONDS < last || EPOCHSECONDS >= last + PERIOD_SECONDS)) || return 0
   findings=$(for check in "${PERIODIC_CHECKS[@]}"; do "$check"; done)
   # A problem stands only while each `status` prints it, so the checks stay due until they find nothing.
-  if [[ -n $findings ]]; then echo "$findings"; else { echo "$EPOCHSECONDS" >koi.checked; } 2>/dev/null; fi
+  if [[ -n $findings ]]; then echo "$findings"; else record_check; fi
+}
+
+# `status` does not wait for a stalled disk. The lock keeps a second writer from waiting beside the first.
+record_check() {
+  read -rt 1 _ < <(exec 2>/dev/null 9<. && flock --nonblock 9 && echo "$EPOCHSECONDS" >koi.checked) || :
 }
 
 # restore WHAT COMMAND

@@ -2,6 +2,7 @@ package dev.koi.drivers.kit.io;
 
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -22,8 +23,11 @@ public final class Locks {
     if (!HELD.add(file)) {
       return false;
     }
+    // With CREATE, even opening a file that exists waits for a frozen file system.
     try (FileChannel channel =
-        FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+        Files.exists(file)
+            ? FileChannel.open(file, StandardOpenOption.WRITE)
+            : FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       if (channel.tryLock() == null) {
         return false;
       }

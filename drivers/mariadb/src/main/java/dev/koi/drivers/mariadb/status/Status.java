@@ -48,6 +48,7 @@ public final class Status {
     if (!server.isRunning()) {
       return withoutServer(db, server);
     }
+    db.conditions().checkDisk(db.out());
     DiskGauge.Reading disk = gauge.measure(db.call(), List.of(db.data()));
     disk.level().finding(disk.folder().toString(), db.call().node()).ifPresent(db.out()::finding);
     if (!server.isReady()) {

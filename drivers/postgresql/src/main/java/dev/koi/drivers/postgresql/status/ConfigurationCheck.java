@@ -8,6 +8,7 @@ import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Output;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.DeferredWrites;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.kit.io.Time;
@@ -68,13 +69,13 @@ record ConfigurationCheck(Instance pg, Monitor monitor) {
       if (Psql.hasFailedInAStatement(answer)
           || pg.conditions().hasLasted("unchecked", PERIOD.dividedBy(2))) {
         String failure = "failed " + Psql.cause(answer);
-        Disk.tryWrite(pg.file(Marker.FACTS), answer.out() + "\n" + failure + "\n");
+        DeferredWrites.FILES.write(pg.file(Marker.FACTS), answer.out() + "\n" + failure + "\n");
       }
       return;
     }
     pg.conditions().clear("unchecked");
     // A full disk is reported elsewhere.
-    Disk.tryWrite(pg.file(Marker.FACTS), Text.ofLines(withOwnFacts(answer.out())));
+    DeferredWrites.FILES.write(pg.file(Marker.FACTS), Text.ofLines(withOwnFacts(answer.out())));
     if (answer.out().startsWith("hba ")) {
       problem(wouldFail + valueOf("hba", answer.out()), "correct the file");
     } else {
@@ -145,7 +146,7 @@ record ConfigurationCheck(Instance pg, Monitor monitor) {
 
   private void report(HealthRules rules) {
     Output out = pg.out();
-    String facts = Disk.read(pg.file(Marker.FACTS));
+    String facts = DeferredWrites.FILES.read(pg.file(Marker.FACTS));
     List<String> pending = new ArrayList<>();
     for (String line : Text.lines(facts)) {
       String name = Text.before(line, " ");

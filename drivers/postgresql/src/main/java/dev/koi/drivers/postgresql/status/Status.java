@@ -120,6 +120,7 @@ public final class Status {
   }
 
   private StatusAnswer ofRunning(Postmaster postmaster) {
+    conditions.checkDisk(pg.out());
     boolean managed = server.isManaged();
     if (!managed) {
       if (!data.control().isInProduction()) {
