@@ -5,7 +5,7 @@ import random
 
 # What a kind of fault may need: named groups that run, a cluster that is still at feature level 1, or etcd.
 GROUPS, LEVEL_1, ETCD = "--groups", "--upgrade", "--etcd"
-ZONES = "--zones"
+ZONES, SUSPEND = "--zones", "--suspend"
 GATEWAY, FENCE, PAIR = "--tiebreak gateway", "--tiebreak fence", "--tiebreak manual or fence"
 
 
@@ -27,6 +27,8 @@ class Kind:
     place: str = "processes"
     alone: bool = False
     needs: str | None = None
+    hits_master: bool = False
+    lengths: tuple[float, float] | None = None
 
 
 KINDS = {}
@@ -66,8 +68,8 @@ def aim(dice, stage, spared=()):
 def plan(dice, stage, kinds, lengths):
     """One fault, or two at once: [(kind, draw)]."""
     first = dice.choice(kinds)
-    node = aim(dice, stage)
-    planned = [(first, Draw(node, lasting(dice, *lengths), dice))]
+    node = dice.choice(sorted(stage.masters.values())) if first.hits_master else aim(dice, stage)
+    planned = [(first, Draw(node, lasting(dice, *(first.lengths or lengths)), dice))]
     others = [each for each in kinds if not each.alone and not (each.place == first.place == "network")]
     if others and not first.alone and dice.random() < 0.3:
         second = dice.choice(others)

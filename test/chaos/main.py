@@ -2,6 +2,7 @@
 """Real daemons, their guards and their services, in networks of their own, under faults drawn from a seed."""
 
 import argparse
+import math
 import random
 import shutil
 import signal
@@ -9,11 +10,12 @@ import sys
 import time
 import unittest
 
+from chaos import cgroups
 from chaos import stage as scene
 from chaos import table
 from harness.case import lacking
 from harness.etcd_members import missing_programs
-from chaos.faults import ETCD, GROUPS, KINDS, LEVEL_1, PAIR, ZONES, plan
+from chaos.faults import ETCD, GROUPS, KINDS, LEVEL_1, PAIR, SUSPEND, ZONES, plan
 from chaos.layout import MAX_GROUPS
 from chaos.oracle import Oracle
 from chaos.pair_stage import PairStage
@@ -32,6 +34,7 @@ from chaos import zone_faults  # noqa: F401
 from chaos import group_faults as groups
 from chaos import soak
 from chaos import soak_rounds
+from chaos import suspension_faults
 from chaos import usage
 from chaos.workload import Reader, Writer
 
@@ -65,7 +68,7 @@ def options():
                              "descriptors, threads, children, cgroups and disk must stay flat")
     parser.add_argument("--seed", type=int, help="repeats the faults of a run (default: drawn, and printed)")
     parser.add_argument("--profile", choices=("fast", "normal"),
-                        help="default: fast; --soak, --etcd: normal")
+                        help="default: fast; --soak, --etcd, --suspend: normal")
     parser.add_argument("--nodes", type=int, choices=range(2, 10), metavar="N",
                         help="2 to 9 (default: 3)")
     parser.add_argument("--store", action="store_true", help="with a replicated store: Raft instead of Bully")
@@ -74,6 +77,9 @@ def options():
                              "writes and checks keys")
     parser.add_argument("--zones", action="store_true",
                         help="five nodes with a store, in three zones that are also lost as a whole")
+    parser.add_argument("--suspend", action="store_true",
+                        help="with a store, and services that are frozen when their lease lapses; "
+                             "--upgrade then begins with 0.4.0, which KOI_RELEASE_5 may name")
     parser.add_argument("--tiebreak", choices=TIEBREAKS, default="none",
                         help="two nodes with this cluster.tiebreak")
     parser.add_argument("--groups", type=int, choices=range(1, MAX_GROUPS + 1), metavar="N",
@@ -104,6 +110,12 @@ def options():
         if chosen.soak or chosen.upgrade or chosen.etcd or chosen.nodes or chosen.tiebreak != "none":
             parser.error("--zones excludes --soak, --upgrade, --etcd, --nodes and --tiebreak")
         chosen.nodes, chosen.store = len(scene.ZONES), True
+    if chosen.suspend:
+        if (chosen.soak or chosen.etcd or chosen.tiebreak != "none" or chosen.profile == "fast"
+                or "off" in (chosen.guard, chosen.cgroups) or (chosen.upgrade and chosen.groups)):
+            parser.error("--suspend excludes --soak, --etcd, --tiebreak, --profile fast, --guard off, "
+                         "--cgroups off, and --upgrade with --groups")
+        chosen.profile, chosen.store = "normal", True
     chosen.pair = TIEBREAKS[chosen.tiebreak].store
     if chosen.tiebreak != "none":
         if chosen.soak or chosen.upgrade or chosen.etcd or chosen.store or chosen.nodes:
@@ -124,7 +136,8 @@ def options():
         parser.error("--minutes is not above 0")
     for name in chosen.only or ():
         given = {GROUPS: chosen.groups > 1, LEVEL_1: chosen.upgrade, ETCD: chosen.etcd, None: True,
-                 f"--tiebreak {chosen.tiebreak}": True, PAIR: chosen.pair, ZONES: chosen.zones}
+                 f"--tiebreak {chosen.tiebreak}": True, PAIR: chosen.pair, ZONES: chosen.zones,
+                 SUSPEND: chosen.suspend}
         if name in TIEBREAKS[chosen.tiebreak].excluded:
             parser.error(f"--only {name} is outside the promise of --tiebreak {chosen.tiebreak}")
         if not given.get(KINDS[name].needs):
@@ -137,7 +150,7 @@ def options():
 def kinds_of(chosen, at_level_1):
     possible = {None: True, LEVEL_1: at_level_1, GROUPS: chosen.groups > 1 and not at_level_1,
                 ETCD: chosen.etcd, f"--tiebreak {chosen.tiebreak}": True, PAIR: chosen.pair,
-                ZONES: chosen.zones}
+                ZONES: chosen.zones, SUSPEND: chosen.suspend}
     return [each for each in KINDS.values()
             if possible.get(each.needs) and each.name not in TIEBREAKS[chosen.tiebreak].excluded
             and (not chosen.only or each.name in chosen.only)]
@@ -148,6 +161,7 @@ class Run:
         self.chosen, self.stage = chosen, stage
         self.oracle, self.rounds, self.violations = Oracle(), [], []
         self.soak, self.clients = None, []
+        self.suspensions = suspension_faults.SuspensionCounter(stage)
 
     def all(self):
         self.bounds = {group: bound + self.chosen.slack for group, bound in self.stage.promised().items()}
@@ -244,7 +258,7 @@ class Run:
         for line in self.stage.log.new():
             self.oracle.hear(line)
         row.failovers = self.oracle.promotions(begin)
-        overlaps = self.oracle.overlaps()
+        overlaps = self.oracle.overlaps(self.stage.finalized if self.chosen.suspend else math.inf)
         found = [str(each) for each in overlaps if not self.is_excused(each)]
         row.overlaps = len(found)
         row.excused = len(overlaps) - len(found)
@@ -262,6 +276,9 @@ class Run:
         found += self.oracle.premature(self.stage.finalized)
         found += self.stage.tiebreak.violations(self.stage, row, masters)
         found += self.client_violations()
+        row.suspensions, row.resumptions = self.suspensions.take()
+        if row.suspensions and (self.stage.is_at_level_1() or not self.chosen.suspend):
+            found.append("a group was suspended without `suspend true`, or before the upgrade was finalized")
         self.oracle.forget(begin - REMEMBERED_SECONDS)
         row.violations = len(found)
         self.violations += [f"round {len(self.rounds)} ({self.title(row)}): {each}" for each in found]
@@ -287,6 +304,8 @@ class Run:
 
     def progress(self, row, found):
         gap = f"{max(row.gaps) * 1000:.0f} ms without a master" if row.gaps else "always a master"
+        if row.suspensions or row.resumptions:
+            gap += f", {row.suspensions} suspended, {row.resumptions} resumed"
         print(f"{len(self.rounds):4} {self.title(row):<40} {row.seconds:5.2f} s  {gap}",
               file=sys.stderr, flush=True)
         for each in found:
@@ -297,7 +316,7 @@ class Run:
         return {"seconds": time.monotonic() - getattr(self, "begin", time.monotonic()), "seed": chosen.seed,
                 "nodes": chosen.nodes, "profile": chosen.profile, "store": chosen.store,
                 "groups": chosen.groups, "upgrade": chosen.upgrade, "etcd": chosen.etcd,
-                "tiebreak": chosen.tiebreak, "zones": chosen.zones,
+                "tiebreak": chosen.tiebreak, "zones": chosen.zones, "suspend": chosen.suspend,
                 "cgroups": self.stage.cgroup is not None,
                 "violations": len(self.violations),
                 "clients": {name: count for each in self.clients for name, count in each.counts.items()},
@@ -317,6 +336,8 @@ class Run:
 
 def cannot(chosen):
     reason = lacking() or (missing_programs() if chosen.etcd else None)
+    if chosen.suspend and cgroups.mounted() is None:
+        return reason or "--suspend needs cgroup v2"
     return reason or ("missing: cc" if shutil.which("cc") is None else None)
 
 
@@ -330,7 +351,7 @@ def main():
     if chosen.seed is None:
         chosen.seed = random.SystemRandom().randrange(1 << 32)
     try:
-        released = release() if chosen.upgrade else None
+        released = release(5 if chosen.suspend else 1) if chosen.upgrade else None
     except (RuntimeError, unittest.SkipTest) as reason:
         print(f"chaos: cannot run here: {reason}", file=sys.stderr)
         return CANNOT

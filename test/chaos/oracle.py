@@ -95,10 +95,16 @@ class Oracle:
                 if tenure.node == line.node and line.group in (tenure.group, "-"):
                     tenure.end = min(tenure.end, line.seconds)
 
-    def overlaps(self):
-        """Those that were not told before."""
+    def overlaps(self, suspends_since=math.inf):
+        """Those that were not told before.
+
+        From `suspends_since` on, a replaced master may be frozen and not yet demoted. It then overlaps
+        only once a process of it writes, however much later that is.
+        """
         found = []
         for first, second in overlapping(self.tenures.values()):
+            if second.begin >= max(suspends_since, first.alive):
+                continue
             key = (first.group, first.node, first.epoch, second.node, second.epoch)
             if key not in self.told:
                 self.told.add(key)

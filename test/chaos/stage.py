@@ -101,6 +101,13 @@ class Stage:
         """The build that this node starts next, with a koi.conf that it can read."""
         self.site[name].daemon_root = self.site[name].cli_root = self.release if released else ROOT
         self.configure(name)
+        if self.options.suspend:
+            for group in self.layout.declared():
+                # The release does not know the key.
+                conf = self.site[name].folder / "etc" / folder_of(group) / "1-chaos/service.conf"
+                conf.write_text("type script\n" + ("" if released else "suspend true\n"))
+            if self.release:
+                self.site[name].node_specific("chaos")
 
     def runs_release(self, name):
         return self.site[name].daemon_root != ROOT

@@ -24,6 +24,8 @@ class Round:
     excused: int = 0
     violations: int = 0
     gaps: list = dataclasses.field(default_factory=list)
+    suspensions: int = 0
+    resumptions: int = 0
 
     @property
     def kind(self):
@@ -44,6 +46,8 @@ def figures(rounds):
         "overlaps": sum(each.overlaps for each in rounds),
         "excused": sum(each.excused for each in rounds),
         "violations": sum(each.violations for each in rounds),
+        "suspensions": sum(each.suspensions for each in rounds),
+        "resumptions": sum(each.resumptions for each in rounds),
         "gaps": len(gaps),
         "median": statistics.median(gaps) if gaps else None,
         "p99": percentile(gaps, 0.99) if gaps else None,
@@ -73,6 +77,8 @@ def text(rounds, summary):
     groups = f"{summary['groups']} groups, " if summary["groups"] > 1 else ""
     lines.append(f"{groups}{len(rounds)} rounds, {figures(rounds)['overlaps']} overlaps, "
                  f"{summary['violations']} violations")
+    if summary.get("suspend"):
+        lines.append("{suspensions} suspensions, {resumptions} resumptions".format(**figures(rounds)))
     return "\n".join(lines)
 
 
