@@ -57,15 +57,18 @@ exec /busybox switch_root /root /sbin/init
 """
 
 
-def build(package: Path | None, packages: str = "") -> Path:
-    """A folder with vmlinuz, initrd.img and root.img, which has this .deb and these packages; cached."""
+def build(package: Path | None, packages: str = "", base: Path | None = None) -> Path:
+    """A folder with vmlinuz, initrd.img and root.img, which has this .deb and these packages; cached.
+
+    `base` is a root with a kernel, for guests that do not need the storage programs.
+    """
     recipe = (repr((FILES, TRIM, INIT)) + packages).encode() + (package.read_bytes() if package else b"")
-    name = f"{debian.SUITES[VERSION]}-guest-{hashlib.sha256(recipe).hexdigest()[:12]}"
+    name = f"{base.name if base else debian.SUITES[VERSION]}-guest-{hashlib.sha256(recipe).hexdigest()[:12]}"
     with debian.building(name) as folder:
         if folder:
             folder.mkdir()
             root = folder / "root"
-            run("cp", "-a", debian.storage_root(VERSION), root)
+            run("cp", "-a", base or debian.storage_root(VERSION), root)
             if packages:
                 debian.install_stopped(root, packages)
             fill_root(root, package)

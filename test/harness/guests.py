@@ -3,6 +3,7 @@
 The LAN is a bridge in a network namespace of the test.
 """
 
+import atexit
 import base64
 import hashlib
 import os
@@ -141,15 +142,18 @@ class Guest:
 class Site:
     """The guests get 192.0.2.1, .2 and so on. Add all, and their disks, before `power_on`."""
 
-    def __init__(self, with_koi: bool = True, packages: str = "") -> None:
+    def __init__(
+        self, with_koi: bool = True, packages: str = "", base: Callable[[], Path] | None = None
+    ) -> None:
         require("qemu-system-x86_64", "qemu-img", "debootstrap", "mke2fs", "busybox", "ip", "nft")
         if platform.machine() != "x86_64":
             raise unittest.SkipTest("needs x86_64")
         self.package = debian.deb() if with_koi else None
-        self.image = guest_image.build(self.package, packages)
+        self.image = guest_image.build(self.package, packages, base() if base else None)
         self.folder = Path(tempfile.mkdtemp(prefix="koi-guests-"))
         self.network = Network()
         self.guests: list[Guest] = []
+        atexit.register(self.close)  # unittest runs no cleanup after Ctrl-C
 
     def add(self, name: str) -> Guest:
         self.guests.append(Guest(self, name, len(self.guests) + 1))
@@ -159,6 +163,7 @@ class Site:
         each(self.guests, Guest.power_on)
 
     def close(self) -> None:
+        atexit.unregister(self.close)
         for guest in self.guests:
             guest.power_off()
         self.network.remove()
