@@ -35,6 +35,8 @@ class DisturbanceScenarios:
         self.install()
         master = site.await_replicating()
         site.create_application(master)
+        setting = "/proc/sys/net/ipv4/conf/lan/arp_evict_nocarrier"
+        self.assertEqual("0\n", site.execute(master, "cat", setting))
         for disturbance in self.disturbances:
             marks = site.marks()
             fault = partial(disturbance.apply, site.network, site.cgroups, self.names, master)

@@ -163,6 +163,11 @@ class MixedVerdictsTest(DefinitionCase):
             self.apply(witness(f"environment {{ LEADER {leader} }}") + DEFINITION, on=self.site[NEW])
             self.assert_everywhere("services/01-witness/service.conf", f"LEADER {leader}")
 
+    def test_the_keys_of_level_6_are_refused(self):
+        for text in (witness("suspend false"), witness() + "time { failover_after 5m }\n"):
+            refusal = self.apply(text + DEFINITION, code=1, on=self.site[NEW])
+            self.assertIn("needs feature level 6", json.dumps(refusal))
+
 
 class Level4VerdictsTest(MixedVerdictsTest):
     level = 4

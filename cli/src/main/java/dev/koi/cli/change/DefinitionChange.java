@@ -468,6 +468,9 @@ public final class DefinitionChange {
     if (wanted.prefersZone() && client.featureLevel() < FeatureLevel.ZONES) {
       throw needsLevel("prefer_zone", FeatureLevel.ZONES);
     }
+    if (wanted.setsFailoverTime() && client.featureLevel() < FeatureLevel.SUSPENSION) {
+      throw needsLevel("failover_after", FeatureLevel.SUSPENSION);
+    }
   }
 
   private static Refused needsLevel(String key, int level) {

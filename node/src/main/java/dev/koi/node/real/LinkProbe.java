@@ -36,10 +36,16 @@ final class LinkProbe {
   }
 
   /** Connecting a UDP socket chooses the route, and sends nothing. */
-  private static boolean isLinked(InetSocketAddress address) {
+  static @Nullable NetworkInterface interfaceTo(InetSocketAddress address) throws IOException {
     try (DatagramSocket socket = new DatagramSocket()) {
       socket.connect(address);
-      NetworkInterface device = NetworkInterface.getByInetAddress(socket.getLocalAddress());
+      return NetworkInterface.getByInetAddress(socket.getLocalAddress());
+    }
+  }
+
+  private static boolean isLinked(InetSocketAddress address) {
+    try {
+      NetworkInterface device = interfaceTo(address);
       return device == null || device.isUp();
     } catch (IOException _) {
       return false; // there is no route, as when the interface is switched off

@@ -49,6 +49,7 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
   private static final int MOST_AT_ONCE = 64;
 
   private final LinkProbe linkProbe = new LinkProbe();
+  private final NeighbourRetention neighbours = new NeighbourRetention();
   private final DatagramChannel channel;
   private final SendBuffer sendBuffer;
   private final SendFailures failures = new SendFailures();
@@ -232,6 +233,7 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
       sending.clear().put(datagram).flip();
       if (sendBuffer.send(sending, to, priority)) {
         failures.sent(to, priority);
+        neighbours.sentTo(to);
       } else {
         count("the socket's buffer is full");
         failed(to, priority, "the socket's send buffer is full");

@@ -127,6 +127,12 @@ public final class Definition {
         .anyMatch(group -> Entries.find(group.children(), "prefer_zone") != null);
   }
 
+  /** Whether it has the key {@code time.failover_after}. */
+  public boolean setsFailoverTime() {
+    return Entries.all(entries, "time").stream()
+        .anyMatch(time -> Entries.find(time.children(), "failover_after") != null);
+  }
+
   /** Returns the entries of all services, including those for single nodes. */
   List<Entry> serviceEntries() {
     List<Entry> keys = new ArrayList<>();
