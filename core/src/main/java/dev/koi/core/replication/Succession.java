@@ -54,7 +54,8 @@ public record Succession(
 
   /**
    * A move waits this long for the answers of both nodes, and for the old master to be ready again.
-   * So does a grant that would give up the last writes of a master that is still heard.
+   * So does a grant that would give up the last writes of a master that is still heard, or
+   * that would go to one that must recover.
    */
   public static final Duration WAIT_FOR_MOVE = Duration.ofSeconds(5);
 
@@ -137,11 +138,12 @@ public record Succession(
         survey.hasQuorum()
             && (pending.isEmpty()
                 || (target != null && survey.ofLastMaster() instanceof Condition.Usable));
-    if (!complete && waited.compareTo(WAIT_FOR_REST) < 0) {
+    Duration limit = target == null && recoveringMaster() != null ? WAIT_FOR_MOVE : WAIT_FOR_REST;
+    if (!complete && waited.compareTo(limit) < 0) {
       List<NodeName> missing = nearby(survey.missing().stream().map(Survey.Entry::node).toList());
       List<NodeName> awaited = pending.isEmpty() ? missing : pending;
       if (!awaited.isEmpty()) {
-        return new Wait(new Blocker.Collecting(awaited), WAIT_FOR_REST);
+        return new Wait(new Blocker.Collecting(awaited), limit);
       }
     }
     boolean patient = waited.compareTo(WAIT_FOR_MOVE) < 0;
@@ -213,13 +215,25 @@ public record Succession(
         : PassedOver.Cause.MUST_RECOVER;
   }
 
+  /** The last master, if it is a candidate that must recover, and standbys have its writes too. */
+  private @Nullable Replica recoveringMaster() {
+    ReplicaSet set = survey.set();
+    return set != null
+            && set.promoted()
+            && set.required() > 0
+            && candidates.contains(set.master())
+            && survey.ofLastMaster() instanceof Condition.Usable
+            && finalAnswer(set.master()).backlog() > 0
+        ? set.master()
+        : null;
+  }
+
   /**
    * If this is the last master and must recover from a crash: the standbys that have every
    * acknowledged write and less to apply. None if writes would wait for that master anyway.
    */
   private List<Replica> soonerThan(Replica master) {
-    ReplicaSet set = survey.set();
-    if (set == null || !set.promoted() || set.required() == 0 || !master.equals(set.master())) {
+    if (!master.equals(recoveringMaster())) {
       return List.of();
     }
     List<Replica> standbys =
