@@ -101,7 +101,8 @@ final class LeaseRules {
       problems.error(
           written.valueAt(),
           "section time: failover_after must be at least " + Durations.text(lease.electorWait())
-              + " with this lease; for a shorter time, choose a faster profile");
+              + " with this lease, and is " + Durations.text(wait)
+              + "; write a unit, as in 35s, or choose a faster profile");
     }
     return lease.waitingFor(wait);
   }

@@ -8,6 +8,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.runner.SuspensionRole;
+import dev.koi.services.DatabaseTemplates;
 import dev.koi.services.FolderScan;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -41,7 +42,9 @@ final class LapseRules {
             service.path().toString(),
             scripts,
             service.disabled());
-    return SuspensionRole.of(spec.with(service.conf().options()).adapted(promotableAgent, ""));
+    return SuspensionRole.of(
+        spec.with(DatabaseTemplates.marked(service.path(), service.conf().options()))
+            .adapted(promotableAgent, ""));
   }
 
   /** Adds a group with the roles of its services, by their names. */

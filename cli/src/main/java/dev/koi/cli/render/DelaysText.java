@@ -47,6 +47,11 @@ public final class DelaysText {
             : "The shortest profile that outlasts all these, even real outages, is "
                 + timeOuts.shortestProfile()
                 + ".";
+    if (timeOuts.leases().stream().anyMatch(LeaseUse::lost)) {
+      sentence +=
+          " A master that was only suspended has kept its clients, as `koi failovers` shows. To"
+              + " wait longer for a silent one, set time.failover_after.";
+    }
     if (!timeOuts.unknownNodes().isEmpty()) {
       sentence +=
           " The delays of " + String.join(", ", timeOuts.unknownNodes()) + " are not known.";

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,9 +21,16 @@ class ConfigCheckGroupsTest {
             + group("off", "", run + "suspend false")
             + group("plain", "", run)
             + group("shared", "", run + "role any")
+            + group("db", "", "replicated true")
             + group("left", "leftovers 10.0.0.9", run + "suspend true");
+    Files.writeString(folder.resolve("db/s/.template"), "template postgresql { }");
+    for (String script :
+        List.of("start", "stop", "status", "promote", "demote", "position", "follow")) {
+      Files.createSymbolicLink(folder.resolve("db/s/" + script), Path.of("/bin/true"));
+    }
     assertThat(check(groups + "cluster { electors a transport 10.0.0.1 }\n").out())
         .contains(
+            "db: suspended (s is frozen if koi has started it)",
             "frozen: suspended (s is frozen)",
             "off: demoted, because s has `suspend false`",
             "plain: demoted, because s is not known to be safe to freeze",

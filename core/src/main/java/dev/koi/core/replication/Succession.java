@@ -54,8 +54,8 @@ public record Succession(
 
   /**
    * A move waits this long for the answers of both nodes, and for the old master to be ready again.
-   * So does a grant that would give up the last writes of a master that is still heard, or
-   * that would go to one that must recover.
+   * So does a grant that would give up the last writes of a master that is still heard, or that
+   * would go to one that must recover.
    */
   public static final Duration WAIT_FOR_MOVE = Duration.ofSeconds(5);
 

@@ -5,11 +5,13 @@ import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +32,9 @@ public final class RolloutScheduler {
 
   /** How long nodes that catch up or take back wait for another one to make its plan. */
   private static final Duration PLAN_PATIENCE = Duration.ofSeconds(5);
+
+  private static final Set<Operation.Verb> ON_ONE_NODE =
+      Set.of(Operation.Verb.BACKUP, Operation.Verb.REINIT, Operation.Verb.PRUNE);
 
   private final Target target;
   final RolloutRecord record = new RolloutRecord();
@@ -140,9 +145,24 @@ public final class RolloutScheduler {
 
   /** A node without a plan may still be installing what is taken back. */
   private boolean mayFinish(RolloutTurn turn) {
-    return turn.holds.isEmpty()
+    return !awaitsOnlyNode(turn)
+        && turn.holds.isEmpty()
         && (turn.undecided.isEmpty()
             || record.hasWaited("last plan", target.options().ready(), turn.at.now()));
+  }
+
+  /** The others have nothing to do, so its silence would pass for the end of the work. */
+  private boolean awaitsOnlyNode(RolloutTurn turn) {
+    Operation operation = target.operation();
+    NodeName node =
+        operation != null && ON_ONE_NODE.contains(operation.verb()) ? operation.node() : null;
+    if (node == null || !turn.isStrict() || turn.named(node) != null) {
+      return false;
+    }
+    if (record.hasWaited("only node", target.options().ready(), turn.at.now())) {
+      turn.fail(new RolloutFailure.NoAnswer(node));
+    }
+    return true;
   }
 
   /** Returns whether all is done. */

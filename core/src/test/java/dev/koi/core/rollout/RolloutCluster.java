@@ -49,7 +49,7 @@ import java.util.stream.Stream;
  *   group G [runners=a,b] [prefer=a] [failback=MS]   declares or changes a group
  *   plan a,b G KIND[:SCOPE]...           what these nodes have to do with the service web
  *   settings a,b groups|in_place|restart
- *   begin roll_out|take_back|catch_up [in-place] [may-interrupt] [ready=MS] [order=VERB] [hand-back]
+ *   begin roll_out|take_back|catch_up [in-place] [may-interrupt] [ready=MS] [order=VERB [node=b]] [hand-back]
  *   preview [in-place] [remove=G] [resource=G]       the last two change a group's settings
  *   begin|preview ... attended           a person answers the questions
  *   b G CONDITION | b G then CONDITION   see {@link Condition}; then: after its next step
@@ -238,10 +238,15 @@ final class RolloutCluster {
           options);
     }
     String order = option(w, "order");
+    String node = option(w, "node");
     if (order != null) {
       return Target.of(
           token,
-          Operation.of(value(Operation.Verb.class, order), PlayedNode.WEB, null, null),
+          Operation.of(
+              value(Operation.Verb.class, order),
+              PlayedNode.WEB,
+              null,
+              node == null ? null : new NodeName(node)),
           options);
     }
     return Target.of(mode, token, Revision.NONE, 0, options);

@@ -121,11 +121,11 @@ final class ClassProblems {
             problems.add(
                 Problem.of(
                     ProblemKind.GROUP_SETTINGS_DIFFER,
-                    group + " is held by " + TimingText.of(holder.timing()) + ", and koi.conf here says "
+                    group + " is held by " + TimingText.of(holder.timing()) + ", and the settings here say "
                         + TimingText.of(here),
                     cluster.self().settings().name().text(),
-                    "a recent change applies from the next grant; otherwise set the same values on every"
-                        + " node").inGroup(group));
+                    "a recent change applies to each group from its next move or failover; otherwise set the"
+                        + " same values on every node").inGroup(group));
           }
         });
   }

@@ -126,8 +126,10 @@ public final class WhyBuilder {
           Blocker.of(ProblemKind.NO_LEADER, blocker.text(), ProblemList.leaderless(cluster, now));
     }
     String why =
-        "%s hears no leader. Without one no node is promoted, and a master demotes when its lease ends."
-                .formatted(self)
+        "%s hears no leader. Without one no node is promoted, and ".formatted(self)
+            + (PhaseTracker.isSuspended(cluster, name, now)
+                ? "the master is suspended: it resumes if its lease is renewed within about 30 s."
+                : "a master demotes when its lease ends.")
             + " If only this node is cut off, the others may have a master.";
     return new WhyView.Group(name.text(), null, why, List.of(), List.of(blocker));
   }
