@@ -11,7 +11,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +32,8 @@ public final class RolloutScheduler {
   /** How long nodes that catch up or take back wait for another one to make its plan. */
   private static final Duration PLAN_PATIENCE = Duration.ofSeconds(5);
 
-  private static final Set<Operation.Verb> ON_ONE_NODE =
-      Set.of(Operation.Verb.BACKUP, Operation.Verb.REINIT, Operation.Verb.PRUNE);
+  private static final List<Operation.Verb> ON_ONE_NODE =
+      List.of(Operation.Verb.BACKUP, Operation.Verb.REINIT, Operation.Verb.PRUNE);
 
   private final Target target;
   final RolloutRecord record = new RolloutRecord();

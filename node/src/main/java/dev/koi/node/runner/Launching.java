@@ -83,7 +83,8 @@ record Launching(
     Map<String, String> environment = new TreeMap<>(l.environment());
     environment.put("KOI_MASTER", master == null ? "" : master.text());
     environment.put("KOI_LEASE_MS", Long.toString(tenure.millisLeft(now)));
-    if (l.command().getFirst().equals(Scripts.LAUNCHER) && List.of("vip", "link").contains(l.command().get(1))) {
+    if (l.command().getFirst().equals(Scripts.LAUNCHER)
+        && List.of("vip", "link").contains(l.command().get(1))) {
       environment.put("KOI_LINK_WAIT_MS", Long.toString(linkWaitMillis.getAsLong()));
     }
     if (l.action() == Action.STATUS) {
