@@ -377,7 +377,8 @@ class MariadbUpgradeTest(DatabaseCase):
         first.run("koi replica backup && koi status --wait 5m && koi drill --yes && koi status --wait 5m")
         before, drills = self.master(first), self.drills(first)
         backups = re.findall(r'"label":"(.*?)"', first.run("koi replica backups -o json"))
-        self.assertEqual((1, ["passed"]), (len(backups), [drill["outcome"] for drill in drills]))
+        # The master takes the first backup by itself.
+        self.assertEqual((2, ["passed"]), (len(backups), [drill["outcome"] for drill in drills]))
         writer = Writer(standby, mariadb)
         writer.start()
         self.addCleanup(writer.stop)
