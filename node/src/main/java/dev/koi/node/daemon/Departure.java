@@ -7,7 +7,7 @@ import dev.koi.node.base.Self;
 import dev.koi.node.controller.Controller;
 import dev.koi.node.events.Diary;
 import dev.koi.node.pair.PairLeadership;
-import dev.koi.node.rollout.PrepareRequests;
+import dev.koi.node.move.PrepareRequests;
 import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.node.state.Memory;
 import java.time.Duration;

@@ -9,6 +9,7 @@ import dev.koi.core.rollout.Target;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.ConfigReloader;
 import dev.koi.node.admin.RequestHandler;
+import dev.koi.node.drill.DrillAgent;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Entropy;

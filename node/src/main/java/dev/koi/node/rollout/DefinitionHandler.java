@@ -21,8 +21,10 @@ import dev.koi.node.admin.RequestHandler;
 import dev.koi.node.base.Post;
 import dev.koi.node.controller.ClusterState;
 import dev.koi.node.controller.Controller;
+import dev.koi.node.drill.DrillViews;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Entropy;
+import dev.koi.node.probe.ProbeMoves;
 import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.DefinitionFindings;
@@ -252,7 +254,7 @@ public final class DefinitionHandler implements RequestHandler {
                   this::drillFacts,
                   diary),
               new DrillRechecks(store, archive, sender),
-              new ProbeMoves(controller, archive, diary));
+              new ProbeMoves(controller, archive::withdraw, diary));
       due = null;
     }
     return term;

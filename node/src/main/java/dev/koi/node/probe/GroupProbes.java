@@ -1,4 +1,4 @@
-package dev.koi.node.rollout;
+package dev.koi.node.probe;
 
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.drill.ProbeCall;
@@ -36,11 +36,11 @@ public final class GroupProbes {
   }
 
   /** The groups of this node that have a service with such settings. */
-  List<GroupName> groups(Predicate<Probing> wanted) {
+  public List<GroupName> groups(Predicate<Probing> wanted) {
     return prober == null ? List.of() : services.groups(s -> wanted.test(s.options().probing()));
   }
 
-  List<ProbeCall.Service> services(GroupName group) {
+  public List<ProbeCall.Service> services(GroupName group) {
     return services.services(group).stream()
         .filter(service -> !service.single())
         .map(service -> new ProbeCall.Service(service.name(), service.folder(), service.options()))
@@ -48,21 +48,21 @@ public final class GroupProbes {
   }
 
   /** The groups that are promoted here and have a service with the script {@code prepare}. */
-  List<GroupName> preparingMasters() {
+  public List<GroupName> preparingMasters() {
     return services.groups(service -> service.options().prepareTimeout().isPositive()).stream()
         .filter(this::isMaster)
         .toList();
   }
 
   /** The group's services that declare that script. */
-  List<ProbeCall.Service> preparing(GroupName group) {
+  public List<ProbeCall.Service> preparing(GroupName group) {
     return services(group).stream()
         .filter(service -> service.options().prepareTimeout().isPositive())
         .toList();
   }
 
   /** The same and the virtual IPs, which koi checks by itself. */
-  List<ProbeCall.Service> checkedOnSuccessor(GroupName group) {
+  public List<ProbeCall.Service> checkedOnSuccessor(GroupName group) {
     return prober == null
         ? List.of()
         : services(group).stream()
@@ -74,43 +74,43 @@ public final class GroupProbes {
   }
 
   /** False while a daemon that has just started has not read them. */
-  boolean knowsServices(GroupName group) {
+  public boolean knowsServices(GroupName group) {
     return services.hasServices(group);
   }
 
-  boolean isMaster(GroupName group) {
+  public boolean isMaster(GroupName group) {
     return services.isMaster(group);
   }
 
   /** Where clients find the group's master; null if that is not known. */
-  @Nullable String address(GroupName group, Moment now) {
+  public @Nullable String address(GroupName group, Moment now) {
     String named = ProbeCall.addressOf(services(group));
     Holder holder = cluster.agreed().group(group).holder();
     return named != null || holder == null ? named : addressOf(holder.node(), now);
   }
 
-  @Nullable String addressOf(NodeId node, Moment now) {
+  public @Nullable String addressOf(NodeId node, Moment now) {
     return node.equals(cluster.self().id()) ? "127.0.0.1" : post.hostOf(node, now);
   }
 
   /** False on a node that runs no probes and no script {@code prepare}. */
-  boolean canRun() {
+  public boolean canRun() {
     return prober != null;
   }
 
-  long ticket() {
+  public long ticket() {
     return entropy.draw();
   }
 
-  void run(long ticket, ProbeCall call) {
+  public void run(long ticket, ProbeCall call) {
     Objects.requireNonNull(prober).run(ticket, call);
   }
 
-  void cancel(long ticket) {
+  public void cancel(long ticket) {
     Objects.requireNonNull(prober).cancel(ticket);
   }
 
-  void crash() {
+  public void crash() {
     Objects.requireNonNull(prober).crash();
   }
 }

@@ -1,4 +1,4 @@
-package dev.koi.node.rollout;
+package dev.koi.node.drill;
 
 import dev.koi.config.Configuration;
 import dev.koi.core.agreed.GroupState;
@@ -16,6 +16,7 @@ import dev.koi.node.base.Post;
 import dev.koi.node.events.DelayRecorder;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Event;
+import dev.koi.node.probe.GroupProbes;
 import dev.koi.node.status.ClusterView;
 import java.time.Duration;
 import java.util.Objects;
@@ -56,7 +57,7 @@ public final class DrillAgent {
   }
 
   /** The leader works towards this target, which need not be a drill. */
-  void follow(Target target, Moment now) {
+  public void follow(Target target, Moment now) {
     asked = now;
     Drill drill = target.mode() == Target.Mode.ROLL_OUT ? target.drill() : null;
     if (part != null && drill == null) {
@@ -87,7 +88,7 @@ public final class DrillAgent {
   }
 
   /** Repeats the harmless steps of a drill that has failed. */
-  void recheck(Target target, Moment now) {
+  public void recheck(Target target, Moment now) {
     if (recheck == null || !recheck.target.equals(target)) {
       recheck = new DrillPart(target, probes, name(), recheck, now);
     }
@@ -106,7 +107,7 @@ public final class DrillAgent {
   }
 
   /** Null if this node has not taken that target up. */
-  @Nullable DrillProgress progress(Target target) {
+  public @Nullable DrillProgress progress(Target target) {
     return parts()
         .filter(each -> each.target.equals(target))
         .map(each -> each.progress(armed))
@@ -162,7 +163,7 @@ public final class DrillAgent {
     parts().forEach(each -> each.probed(event, now));
   }
 
-  void step(Moment now) {
+  public void step(Moment now) {
     if (part != null) {
       if (part.isObserving() && now.since(asked).compareTo(OBSERVES_FOR) > 0) {
         part.abandon();
@@ -174,17 +175,17 @@ public final class DrillAgent {
     }
   }
 
-  Moment nextWake(Moment atLatest) {
+  public Moment nextWake(Moment atLatest) {
     Moment next = part == null ? null : part.nextWake();
     return next == null ? atLatest : atLatest.min(next);
   }
 
   /** Whether it does something that a successor could not continue. */
-  boolean isBusy() {
+  public boolean isBusy() {
     return silentUntil != null || (part != null && part.progress(armed).isBusy());
   }
 
-  void close() {
+  public void close() {
     parts().forEach(DrillPart::abandon);
   }
 }

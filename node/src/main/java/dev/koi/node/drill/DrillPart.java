@@ -1,4 +1,4 @@
-package dev.koi.node.rollout;
+package dev.koi.node.drill;
 
 import dev.koi.core.drill.Drill;
 import dev.koi.core.drill.DrillProgress;
@@ -12,6 +12,7 @@ import dev.koi.core.rollout.Target;
 import dev.koi.core.service.DrillFault;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Event;
+import dev.koi.node.probe.GroupProbes;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;

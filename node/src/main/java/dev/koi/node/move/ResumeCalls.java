@@ -1,4 +1,4 @@
-package dev.koi.node.rollout;
+package dev.koi.node.move;
 
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.drill.ProbeCall;
@@ -8,6 +8,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.Diary;
+import dev.koi.node.probe.GroupProbes;
 import dev.koi.node.status.ClusterView;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,4 +1,4 @@
-package dev.koi.node.rollout;
+package dev.koi.node.move;
 
 import dev.koi.core.elector.Preparation;
 import dev.koi.core.heard.Peer;
@@ -12,6 +12,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.controller.Controller;
 import dev.koi.node.events.Diary;
+import dev.koi.node.probe.GroupProbes;
 import dev.koi.node.status.ClusterView;
 import java.time.Duration;
 import java.util.ArrayList;

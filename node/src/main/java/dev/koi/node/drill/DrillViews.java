@@ -1,4 +1,4 @@
-package dev.koi.node.rollout;
+package dev.koi.node.drill;
 
 import dev.koi.config.Configuration;
 import dev.koi.config.FenceAgent;
@@ -17,17 +17,17 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Words what drills have proven, for status. */
-final class DrillViews {
+public final class DrillViews {
 
   private DrillViews() {}
 
-  static List<ProofView> proofs(DrillProofs proofs, Situation at, GroupName group) {
+  public static List<ProofView> proofs(DrillProofs proofs, Situation at, GroupName group) {
     return proofs.standings(at, group).stream()
         .map(each -> ProofView.of(each.result(), each.state()))
         .toList();
   }
 
-  static List<Finding> findings(DrillProofs proofs, Situation at, GroupName group) {
+  public static List<Finding> findings(DrillProofs proofs, Situation at, GroupName group) {
     List<Finding> findings = new ArrayList<>();
     List<DrillProofs.Standing> standings = proofs.standings(at, group);
     for (DrillProofs.Standing each : standings) {
@@ -59,7 +59,7 @@ final class DrillViews {
   }
 
   /** Why the node would not come back by itself after it was fenced; null if it would. */
-  static @Nullable String fenceObstacle(Configuration.@Nullable Fence fence, NodeName node) {
+  public static @Nullable String fenceObstacle(Configuration.@Nullable Fence fence, NodeName node) {
     FenceAgent agent = fence == null ? null : fence.agents().get(node);
     if (fence == null || !fence.covers(node)) {
       return "the leader has no fence agent for " + node;

@@ -1,4 +1,4 @@
-package dev.koi.node.rollout;
+package dev.koi.node.probe;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.FeatureLevel;

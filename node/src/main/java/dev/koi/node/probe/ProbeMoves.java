@@ -1,4 +1,4 @@
-package dev.koi.node.rollout;
+package dev.koi.node.probe;
 
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.FeatureLevel;
@@ -18,27 +18,33 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** On the leader: moves a group whose master its peers cannot use, if its services ask for that. */
-final class ProbeMoves {
+public final class ProbeMoves {
+
+  /** What drills have proven. */
+  public interface Proofs {
+    /** Ends the proof of the failover to this node. Returns false if it must be called again. */
+    boolean withdraw(GroupName group, NodeName node, Moment now);
+  }
 
   private record Suspicion(Epoch epoch, Moment since) {}
 
   private final Controller controller;
-  private final DrillArchive archive;
+  private final Proofs proofs;
   private final Diary diary;
   private final SortedMap<GroupName, NodeName> disproven = new TreeMap<>();
   private final SortedMap<GroupName, Suspicion> suspected = new TreeMap<>();
 
-  ProbeMoves(Controller controller, DrillArchive archive, Diary diary) {
-    this.archive = archive;
+  public ProbeMoves(Controller controller, Proofs proofs, Diary diary) {
+    this.proofs = proofs;
     this.controller = controller;
     this.diary = diary;
   }
 
   /** With {@code paused}, as during a roll-out, nothing moves and the time begins anew. */
-  void step(Situation at, boolean paused) {
+  public void step(Situation at, boolean paused) {
     disproven
         .entrySet()
-        .removeIf(each -> archive.withdraw(each.getKey(), each.getValue(), at.now()));
+        .removeIf(each -> proofs.withdraw(each.getKey(), each.getValue(), at.now()));
     if (paused || at.agreed().level() < FeatureLevel.DRILLS || !ProbeVotes.hasAny(at)) {
       suspected.clear();
       return;

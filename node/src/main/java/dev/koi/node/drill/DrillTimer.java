@@ -1,4 +1,4 @@
-package dev.koi.node.rollout;
+package dev.koi.node.drill;
 
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.drill.Drill;
@@ -15,6 +15,7 @@ import dev.koi.core.service.Probing;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.port.Clock;
+import dev.koi.node.probe.GroupProbes;
 import dev.koi.node.status.ClusterView;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.ChangeAnswer;

@@ -1,4 +1,4 @@
-package dev.koi.node.rollout;
+package dev.koi.node.drill;
 
 import dev.koi.core.drill.ProbeCall;
 import dev.koi.core.drill.ProbeCall.Step;
@@ -7,6 +7,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.service.Probing;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Event;
+import dev.koi.node.probe.GroupProbes;
 import java.time.Duration;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
