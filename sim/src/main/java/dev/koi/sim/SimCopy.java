@@ -3,14 +3,25 @@ package dev.koi.sim;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.rollout.ApplyProcedure;
+import dev.koi.core.rollout.BackupProcedure;
+import dev.koi.core.rollout.ConversionProcedure;
+import dev.koi.core.rollout.DrillProcedure;
 import dev.koi.core.rollout.GroupChange;
+import dev.koi.core.rollout.HandBackProcedure;
 import dev.koi.core.rollout.NodePlan;
-import dev.koi.core.rollout.NodeUpgrade;
+import dev.koi.core.rollout.NodeUpgradeProcedure;
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.Procedure;
+import dev.koi.core.rollout.PruneProcedure;
+import dev.koi.core.rollout.ReinitProcedure;
+import dev.koi.core.rollout.RestoreProcedure;
+import dev.koi.core.rollout.RollingProcedure;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.TakenAddress;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.rollout.Upgrade;
+import dev.koi.core.rollout.UpgradeInquiryProcedure;
 import dev.koi.core.rollout.UpgradeOffer;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
@@ -107,9 +118,8 @@ final class SimCopy {
       public void install(
           long ticket, Target target, Bundle bundle, boolean settings, List<GroupChange> groups) {
         groups.forEach(change -> order.changes(node, daemon, target, change));
-        Operation operation = target.operation();
-        if (operation != null && NodeUpgrade.isOne(operation)) { // its script has succeeded
-          version = Objects.requireNonNull(operation.upgrade()).to();
+        if (Procedure.of(target) instanceof NodeUpgradeProcedure procedure) {
+          version = procedure.upgrade().to(); // its script has succeeded
         }
         submit(daemon, ticket, () -> write(target, open(bundle), settings, groups));
       }
@@ -181,23 +191,36 @@ final class SimCopy {
   }
 
   private DefinitionCopy.Result planned(Target target, SimDefinition wanted, boolean check) {
-    Operation operation = target.operation();
-    if (target.drill() != null) {
-      return new DefinitionCopy.Planned(NodePlan.of(0, List.of()), List.of(), null);
-    }
-    if (operation != null && operation.converts()) {
-      return new DefinitionCopy.Planned(
-          NodePlan.of(0, ofConversion(operation, wanted)), List.of(), null);
-    }
-    if (operation != null) {
-      ServiceChange change = ofFirstService(Objects.requireNonNull(operation.step()));
-      GroupChange one = new GroupChange(Objects.requireNonNull(operation.group()), List.of(change));
-      NodePlan plan =
-          node.isRunner() && NodeUpgrade.isOne(operation)
-              ? upgradePlan(operation, one)
-              : NodePlan.of(0, node.isRunner() ? List.of(one) : List.of());
-      return new DefinitionCopy.Planned(plan, List.of(), null);
-    }
+    return switch (Procedure.of(target)) {
+      case ApplyProcedure _ -> planRevision(target, wanted, check);
+      case DrillProcedure _ -> planned(List.of());
+      case ConversionProcedure conversion -> planned(ofConversion(conversion.operation(), wanted));
+      case NodeUpgradeProcedure upgrade ->
+          node.isRunner()
+              ? new DefinitionCopy.Planned(upgradePlan(upgrade, step(target)), List.of(), null)
+              : planned(List.of());
+      case RollingProcedure _,
+          HandBackProcedure _,
+          BackupProcedure _,
+          PruneProcedure _,
+          ReinitProcedure _,
+          RestoreProcedure _,
+          UpgradeInquiryProcedure _ ->
+          planned(node.isRunner() ? List.of(step(target)) : List.of());
+    };
+  }
+
+  private static DefinitionCopy.Result planned(List<GroupChange> steps) {
+    return new DefinitionCopy.Planned(NodePlan.of(0, steps), List.of(), null);
+  }
+
+  private GroupChange step(Target target) {
+    return new GroupChange(
+        Objects.requireNonNull(Objects.requireNonNull(target.operation()).group()),
+        List.of(ofFirstService(Objects.requireNonNull(Procedure.of(target).step()))));
+  }
+
+  private DefinitionCopy.Result planRevision(Target target, SimDefinition wanted, boolean check) {
     List<GroupChange> groups = changes(wanted);
     if (check && (refuses || hasFlaw(wanted, groups, Flaw.CHECK))) {
       return new DefinitionCopy.Failed("simulated: the check fails");
@@ -223,7 +246,7 @@ final class SimCopy {
         : List.of(new GroupChange(GroupName.DEFAULT, List.of(ofFirstService(kind))));
   }
 
-  private NodePlan upgradePlan(Operation operation, GroupChange step) {
+  private NodePlan upgradePlan(NodeUpgradeProcedure upgrade, GroupChange step) {
     var offer =
         new UpgradeOffer(
             new NodeName(node.name()),
@@ -234,7 +257,7 @@ final class SimCopy {
             List.of(),
             null,
             null);
-    List<GroupChange> steps = NodeUpgrade.isReached(operation, offer) ? List.of() : List.of(step);
+    List<GroupChange> steps = upgrade.isReached(offer) ? List.of() : List.of(step);
     return new NodePlan(
         0, NodePlan.Reload.NONE, List.of(), steps, List.of(), List.of(), List.of(), offer);
   }
@@ -245,13 +268,29 @@ final class SimCopy {
 
   private DefinitionCopy.Result write(
       Target target, SimDefinition wanted, boolean settings, List<GroupChange> groups) {
-    if (target.operation() != null && !(target.converts() && groups.getFirst().stopsGroup())) {
+    Procedure procedure = Procedure.of(target);
+    boolean writes =
+        switch (procedure) {
+          case ApplyProcedure _ -> true;
+          case ConversionProcedure _ -> groups.getFirst().stopsGroup();
+          case DrillProcedure _,
+              RollingProcedure _,
+              NodeUpgradeProcedure _,
+              HandBackProcedure _,
+              BackupProcedure _,
+              PruneProcedure _,
+              ReinitProcedure _,
+              RestoreProcedure _,
+              UpgradeInquiryProcedure _ ->
+              false;
+        };
+    if (!writes) {
       return new DefinitionCopy.Installed();
     }
     if (hasFlaw(wanted, groups, Flaw.WRITE)) {
       return new DefinitionCopy.Failed("simulated: no space left on device");
     }
-    if (!target.converts() && !changes(wanted).containsAll(groups)) {
+    if (procedure instanceof ApplyProcedure && !changes(wanted).containsAll(groups)) {
       scene.oracle().violated(scene.now(), node.name() + " follows an outdated plan: " + groups);
     }
     revision = Math.max(revision, target.revision());

@@ -14,6 +14,7 @@ import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.DrillAdmission;
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.Procedure;
 import dev.koi.core.rollout.ReplicaOperations;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
@@ -344,7 +345,7 @@ public final class DefinitionChange {
     question = "upgrade to version " + asked.to();
     asksScripts = intent() == ChangeRequest.Intent.COMMIT;
     Operation operation = Operation.ofUpgrade(offers.offers().getFirst().group(), null, upgrade);
-    if (upgrade.converts()) {
+    if (Procedure.of(operation).installsRevision()) {
       DefinitionLog log = log();
       Definition converted = offers.applyTo(client.open(log.currentRevision()));
       return propose(log, converted, -1, "upgrade to " + asked.to() + ": ", operation);

@@ -1,7 +1,6 @@
 package dev.koi.core.rollout;
 
 import dev.koi.core.drill.Drill;
-import dev.koi.core.drill.DrillResult;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -53,20 +52,17 @@ public record DefinitionLog(
     return rollout != null && rollout.isUnderWay();
   }
 
+  /** That of the latest roll-out, which must exist. */
+  public Procedure procedure() {
+    return Procedure.of(Objects.requireNonNull(rollout).operation());
+  }
+
   /** What the leader works towards; null if it must leave the nodes as they are. */
   public @Nullable Target target() {
     if (rollout != null && rollout.isUnderWay()) {
-      Operation operation = rollout.operation();
       RolloutOptions options = rollout.options();
-      if (operation != null && !operation.converts()) {
-        return Target.of(rollout.id(), operation, options);
-      }
-      if (operation != null && rollout.phase() == Rollout.Phase.RUNNING) {
-        return Target.of(Target.Mode.ROLL_OUT, rollout.id(), currentRevision(), highest(), options)
-            .with(operation);
-      }
-      return rollout.phase() == Rollout.Phase.RUNNING
-          ? Target.of(Target.Mode.ROLL_OUT, rollout.id(), currentRevision(), highest(), options)
+      return rollout.phase() == Rollout.Phase.RUNNING || !procedure().installsRevision()
+          ? procedure().target(rollout.id(), currentRevision(), highest(), options)
           : Target.of(
               Target.Mode.TAKE_BACK,
               -rollout.id(),
@@ -130,17 +126,7 @@ public record DefinitionLog(
 
   /** The scheduler has stopped the running operation. */
   public DefinitionLog failed(RolloutFailure why) {
-    if (why instanceof RolloutFailure.UpgradeReturned) {
-      return stopped(
-          Objects.requireNonNullElse(Objects.requireNonNull(rollout).failure(), why.words()), true);
-    }
-    Drill drill = drill();
-    if (drill != null && why instanceof RolloutFailure.DrillFailed(DrillResult result)) {
-      return takingBack(drill.failed(result), why.words());
-    }
-    return drill != null && why instanceof RolloutFailure.DrillStopped(String text, boolean returns)
-        ? takingBack(drill.stopped(returns), text)
-        : failed(why.words());
+    return procedure().onFailure(this, why);
   }
 
   /** Null unless the latest roll-out is a drill. */
@@ -148,12 +134,11 @@ public record DefinitionLog(
     return rollout == null || rollout.operation() == null ? null : rollout.operation().drill();
   }
 
-  private DefinitionLog takingBack(Drill next, String why) {
+  /** The operation has failed, and undoes its own work in this stage. */
+  DefinitionLog takingBack(Operation next, String why) {
     Rollout was = Objects.requireNonNull(rollout);
     String earlier = was.failure() == null ? "" : was.failure() + "; ";
-    Rollout back =
-        was.with(Objects.requireNonNull(was.operation()).with(next))
-            .in(Rollout.Phase.TAKING_BACK, earlier + cut(why, MAX_FAILURE));
+    Rollout back = was.with(next).in(Rollout.Phase.TAKING_BACK, earlier + cut(why, MAX_FAILURE));
     return new DefinitionLog(current, revisions, back, holds);
   }
 
@@ -168,44 +153,22 @@ public record DefinitionLog(
 
   /** The running operation has failed or was cancelled. */
   public DefinitionLog failed(String why) {
-    Drill drill = drill();
-    if (drill != null) {
-      return takingBack(drill.stopped(true), why);
-    }
-    Rollout was = Objects.requireNonNull(rollout);
-    Operation operation = was.operation();
-    if (operation == null || !operation.converts()) {
-      return stopped(why, true);
-    }
-    Upgrade upgrade = Objects.requireNonNull(operation.upgrade());
-    return switch (upgrade.stage()) {
-      // SAFETY D12: only the scheduler can tell whether the grant has been made.
-      case GRANT ->
-          new DefinitionLog(
-              current,
-              revisions,
-              was.with(operation.in(Upgrade.Stage.WITHDRAW))
-                  .in(Rollout.Phase.RUNNING, cut(why, MAX_FAILURE)),
-              holds);
-      case WITHDRAW -> this;
-      case FOLLOW, FINISH ->
-          stopped(
-              ("version %s counts, and the standbys get it by themselves, but its statistics and"
-                      + " its backup may be missing, so run `koi replica backup`: %s")
-                  .formatted(upgrade.to(), why),
-              false);
-      case DESCRIBE, NODES, PREPARE, STOP, CONVERT -> stopped(why, true);
-    };
+    return procedure().onStop(this, why);
+  }
+
+  /** The operation has failed, but only this stage can tell how it ends. */
+  DefinitionLog continuing(Operation next, String why) {
+    Rollout open =
+        Objects.requireNonNull(rollout).with(next).in(Rollout.Phase.RUNNING, cut(why, MAX_FAILURE));
+    return new DefinitionLog(current, revisions, open, holds);
   }
 
   /** With {@code blamesRevision}, a revision that it rolls out has failed, and is taken back. */
-  private DefinitionLog stopped(String why, boolean blamesRevision) {
+  DefinitionLog stopped(String why, boolean blamesRevision) {
     Rollout was = Objects.requireNonNull(rollout);
     String text = Objects.requireNonNull(cut(why, MAX_FAILURE));
-    boolean isNew =
-        blamesRevision
-            && (was.operation() == null || was.operation().converts())
-            && currentRevision().timeMillis() == was.startedMillis();
+    boolean isNew = blamesRevision && currentRevision().timeMillis() == was.startedMillis();
+
     List<Revision> marked =
         revisions.stream().map(r -> isNew && r.number() == current ? r.failed(text) : r).toList();
     return was.former() == Rollout.NO_FORMER || !blamesRevision

@@ -88,8 +88,7 @@ final class GroupRollout {
    * begun.
    */
   private boolean restartsMasterFirst(List<RolloutTurn.Node> pending) {
-    Operation operation = turn.target.operation();
-    if (operation == null || operation.verb() != Operation.Verb.RESTART) {
+    if (!turn.procedure.honorsMasterFirst()) {
       return false;
     }
     for (RolloutTurn.Node node : pending) {
@@ -192,7 +191,7 @@ final class GroupRollout {
   /** A restart has nothing to take back, and is no success if the service then runs nowhere. */
   private boolean hasFailedEverywhere() {
     List<RolloutTurn.Node> changed = turn.nodes.stream().filter(this::hasChanged).toList();
-    if (turn.target.operation() == null
+    if (turn.procedure.installsRevision()
         || changed.isEmpty()
         || changed.stream().anyMatch(node -> healthOf(node).state() != GroupHealth.State.FAILED)) {
       return false;
@@ -222,7 +221,7 @@ final class GroupRollout {
   /** A node that a reboot has upgraded must pass its check before the next one, like any other. */
   private boolean hasChanged(RolloutTurn.Node node) {
     return node.progress().changed().contains(group)
-        || NodeUpgrade.isReached(turn.target.operation(), node.plan().upgrade());
+        || turn.procedure.isReached(node.plan().upgrade());
   }
 
   private boolean isDone(RolloutTurn.Node node) {

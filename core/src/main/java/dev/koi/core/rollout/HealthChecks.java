@@ -191,11 +191,11 @@ final class HealthChecks {
    * replicated service is chosen among all nodes, since any may be the one with the data.
    */
   private boolean excuses(RolloutTurn turn, GroupHealth.State state, GroupName group, NodeId node) {
-    Operation operation = turn.target.operation();
+
     Holds.Manual hold = turn.holds.of(group);
     boolean firstMaster =
         hold != null && hold.node() == null && turn.at.agreed().group(group).replicas() == null;
-    return (operation == null || operation.isRolling())
+    return turn.procedure.toleratesPriorFaults()
         && !firstMaster
         && before.allows(state, group, node);
   }

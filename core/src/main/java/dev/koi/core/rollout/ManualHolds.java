@@ -23,8 +23,8 @@ final class ManualHolds {
     for (Holds.Manual hold : turn.holds.groups()) {
       GroupName group = hold.group();
       GroupState state = turn.at.agreed().group(group);
-      if ((turn.target.restores() || turn.target.converts()) && servesTarget(hold)) {
-        continue; // see RestoreRollout and ConversionRollout
+      if (turn.procedure.managesHolds() && servesTarget(hold)) {
+        continue;
       }
       if (!state.epoch().equals(hold.epoch()) && !state.manual()) {
         turn.hold(turn.holds.without(hold));

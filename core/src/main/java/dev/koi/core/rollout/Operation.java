@@ -140,26 +140,6 @@ public record Operation(
     return ofDrill(group, node, next);
   }
 
-  /** What a node that it concerns has to do with the service; null if nothing. */
-  public ServiceChange.@Nullable Kind step() {
-    return switch (verb) {
-      case RESTART -> ServiceChange.Kind.RESTART;
-      case RELOAD -> ServiceChange.Kind.RELOAD;
-      case REINIT -> ServiceChange.Kind.REINIT;
-      case PRUNE -> ServiceChange.Kind.PRUNE;
-      case BACKUP -> ServiceChange.Kind.BACKUP;
-      case HAND_BACK -> ServiceChange.Kind.HAND_BACK;
-      case DRILL -> null;
-      case UPGRADE -> Objects.requireNonNull(upgrade).step();
-      case RESTORE ->
-          switch (Objects.requireNonNull(restore).stage()) {
-            case PREPARE -> ServiceChange.Kind.PREPARE;
-            case INSTALL -> ServiceChange.Kind.RESTORE;
-            case PROMOTE -> null;
-          };
-    };
-  }
-
   /** What its script gets beside the usual variables; {@code id} names this operation. */
   public Map<String, String> variables(long id) {
     Map<String, String> variables = new TreeMap<>();
@@ -187,21 +167,9 @@ public record Operation(
     return Boolean.TRUE.equals(full);
   }
 
-  /** Whether it is a restart, a reload, or an upgrade that goes node by node. */
-  public boolean isRolling() {
-    return verb == Verb.RESTART
-        || verb == Verb.RELOAD
-        || (upgrade != null && upgrade.stage() == Upgrade.Stage.NODES);
-  }
-
   /** The service's name, or else the group's. */
   public String subject() {
     return service != null ? service.text() : String.valueOf(group);
-  }
-
-  /** Whether it is an upgrade that converts the data, and rolls out a revision with that. */
-  public boolean converts() {
-    return upgrade != null && upgrade.converts();
   }
 
   Operation in(Upgrade.Stage next) {

@@ -23,6 +23,7 @@ import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -56,39 +57,37 @@ public record RolloutPreview(
     if (missing != null) {
       return new RolloutPreview(List.of(), List.of(), List.of(), missing);
     }
-    Operation operation = target.operation();
-    if (operation != null && operation.drill() != null) {
-      return new RolloutPreview(
-          DrillSteps.of(operation), DrillSteps.interruptions(at, operation), List.of(), null);
+    return Procedure.of(target).preview(new Input(at, target, plans, declarations));
+  }
+
+  /** What a {@link Procedure} makes its preview from. */
+  record Input(
+      Situation at,
+      Target target,
+      Map<NodeId, NodePlan> plans,
+      List<Change.GroupDeclared> declarations) {
+    /** Plays the plans through the scheduler and the elector. */
+    RolloutPreview play() {
+      return new Play(at, target, plans, declarations).run();
     }
-    if (operation != null && operation.converts()) {
-      return new RolloutPreview(
-          ConversionSteps.plan(operation),
-          ConversionSteps.interruptions(at, operation, plans.values()),
-          List.of(),
-          null);
+  }
+
+  /** Adds what the user must agree to before each node's step in a group. */
+  RolloutPreview withConsequences(Input input, BiFunction<Peer, GroupName, List<String>> ofStep) {
+    List<String> all = new ArrayList<>(interruptions);
+    for (Map.Entry<NodeId, NodePlan> plan : input.plans().entrySet()) {
+      Peer peer = input.at().heard().peer(plan.getKey());
+      if (peer != null) {
+        plan.getValue().groups().forEach(change -> all.addAll(ofStep.apply(peer, change.group())));
+      }
     }
-    RolloutPreview played =
-        operation != null && target.restores()
-            ? new RolloutPreview(RestoreRollout.plan(operation), List.of(), List.of(), null)
-            : new Play(at, target, plans, declarations).run();
-    List<String> interruptions = new ArrayList<>(played.interruptions());
-    plans.forEach(
-        (id, plan) -> {
-          Peer peer = at.heard().peer(id);
-          if (operation != null && peer != null) {
-            plan.groups()
-                .forEach(
-                    change ->
-                        interruptions.addAll(
-                            ReplicaOperations.consequences(operation, peer, change.group())));
-          }
-        });
-    List<String> cautions = new ArrayList<>(played.cautions());
-    if (operation == null || operation.isRolling() || operation.verb() == Operation.Verb.REINIT) {
-      cautions.addAll(StandbyCautions.of(at, plans));
-    }
-    return new RolloutPreview(played.steps(), interruptions, cautions, played.obstacle());
+    return new RolloutPreview(steps, all, cautions, obstacle);
+  }
+
+  RolloutPreview withStandbyCautions(Input input) {
+    List<String> all = new ArrayList<>(cautions);
+    all.addAll(StandbyCautions.of(input.at(), input.plans()));
+    return new RolloutPreview(steps, interruptions, all, obstacle);
   }
 
   /**

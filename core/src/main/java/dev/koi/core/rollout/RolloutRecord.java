@@ -21,6 +21,9 @@ import org.jspecify.annotations.Nullable;
 /** What a leader remembers of one roll-out: its steps, moves and waits. A successor starts anew. */
 final class RolloutRecord {
 
+  /** How long nodes that catch up or take back wait for another one to make its plan. */
+  private static final Duration PLAN_PATIENCE = Duration.ofSeconds(5);
+
   private record Key(NodeName node, @Nullable GroupName group, boolean move) {}
 
   private final Map<Key, RolloutStep> steps = new LinkedHashMap<>();
@@ -143,6 +146,27 @@ final class RolloutRecord {
   boolean hasWaited(String what, Duration limit, Moment now) {
     waitsOfTurn.add(what);
     return now.since(waits.computeIfAbsent(what, _ -> now)).compareTo(limit) >= 0;
+  }
+
+  /** A node without a plan may be in the middle of a step that an earlier leader ordered. */
+  boolean hasAllPlans(RolloutTurn turn) {
+    Duration patience = turn.isStrict() ? turn.target.options().ready() : PLAN_PATIENCE;
+    boolean all = true;
+    for (Peer peer : turn.undecided) {
+      boolean late = hasWaited("plan " + peer.id(), patience, turn.at.now());
+      if (late) {
+        turn.fail(new RolloutFailure.NoAnswer(peer.card().name()));
+      }
+      all &= late && !turn.isStrict();
+    }
+    return all;
+  }
+
+  /** A node without a plan may still be installing what is taken back. */
+  boolean mayFinish(RolloutTurn turn) {
+    return turn.holds.isEmpty()
+        && (turn.undecided.isEmpty()
+            || hasWaited("last plan", turn.target.options().ready(), turn.at.now()));
   }
 
   void endTurn() {

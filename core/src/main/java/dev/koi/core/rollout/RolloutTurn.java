@@ -44,6 +44,7 @@ final class RolloutTurn {
 
   final Situation at;
   final Target target;
+  final Procedure procedure;
   final Holds holds;
 
   /** By name. */
@@ -57,6 +58,7 @@ final class RolloutTurn {
   RolloutTurn(Situation at, Target target, Holds holds, Map<NodeId, NodeProgress> progress) {
     this.at = at;
     this.target = target;
+    this.procedure = Procedure.of(target);
     this.holds = holds;
     progress.forEach(
         (id, state) -> {

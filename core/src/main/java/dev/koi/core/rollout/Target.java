@@ -56,26 +56,14 @@ public record Target(
         Mode.TAKE_BACK, -token, revision, origin, bundle, pieces, highest, operation, options);
   }
 
-  public boolean handsBack() {
-    return operation != null && operation.verb() == Operation.Verb.HAND_BACK;
-  }
-
   /** Null unless the operation is a drill. */
   public @Nullable Drill drill() {
     return operation == null ? null : operation.drill();
   }
 
-  public boolean converts() {
-    return operation != null && operation.converts();
-  }
-
   /** The same with this operation. A conversion has both a revision and an operation. */
   public Target with(Operation other) {
     return new Target(mode, token, revision, origin, bundle, pieces, highest, other, options);
-  }
-
-  boolean restores() {
-    return operation != null && operation.restore() != null;
   }
 
   public Target with(RolloutOptions other) {

@@ -71,10 +71,6 @@ public record Upgrade(String to, @Nullable String program, Stage stage, Epoch ep
     return in(way == Way.CONVERSION ? Stage.PREPARE : Stage.NODES);
   }
 
-  public boolean converts() {
-    return stage != Stage.DESCRIBE && stage != Stage.NODES;
-  }
-
   /** Whether no data or program has been changed before this stage, so that checks make sense. */
   public boolean isInFirstStage() {
     return stage == Stage.NODES || stage == Stage.PREPARE;

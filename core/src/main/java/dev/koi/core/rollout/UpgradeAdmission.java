@@ -5,9 +5,8 @@ import dev.koi.core.agreed.GroupState;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
-import dev.koi.core.replication.HeardReplicas;
 import java.util.Objects;
-import java.util.SortedSet;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Decides whether an {@link Upgrade} may begin. */
@@ -18,13 +17,21 @@ public final class UpgradeAdmission {
 
   private UpgradeAdmission() {}
 
-  /** The operation's node is the master, which is null if the group has none. */
+  /**
+   * The operation, with the master as its node.
+   *
+   * @param link as in {@link Upgrade}
+   * @param objection what speaks against this way of upgrading; asked only if the group has a
+   *     master
+   */
   static ReplicaOperations.Outcome resolve(
       Operation asked,
-      Situation at,
-      GroupName group,
-      @Nullable NodeName master,
-      HeardReplicas heard) {
+      ReplicaOperations replicas,
+      boolean link,
+      Supplier<@Nullable String> objection) {
+    Situation at = replicas.at;
+    GroupName group = replicas.group;
+    NodeName master = replicas.master();
     Upgrade upgrade = Objects.requireNonNull(asked.upgrade());
     if (at.agreed().level() < FeatureLevel.REPLICA_UPGRADE) {
       return new ReplicaOperations.Refused(NEEDS_LEVEL);
@@ -32,25 +39,11 @@ public final class UpgradeAdmission {
     if (upgrade.stage() != Upgrade.Stage.DESCRIBE && !upgrade.isInFirstStage()) {
       return new ReplicaOperations.Refused("an upgrade begins with its first stage");
     }
-    if (master == null) {
-      return new ReplicaOperations.Refused(
-          "%1$s has no master; `koi why %1$s` says why".formatted(group));
+    String refusal = master == null ? replicas.noMaster() : objection.get();
+    if (refusal != null) {
+      return new ReplicaOperations.Refused(refusal);
     }
     GroupState state = at.agreed().group(group);
-    if (upgrade.converts()) {
-      SortedSet<NodeName> absent = RolloutTurn.runners(at, group);
-      at.heard().fresh(at.now(), at.settings().patience()).stream()
-          .filter(peer -> !at.agreed().spec().nodeMaintenance().containsKey(peer.id()))
-          .forEach(peer -> absent.remove(peer.card().name()));
-      if (!absent.isEmpty()) {
-        return new ReplicaOperations.Refused(
-            new RolloutFailure.NodeMissing(absent.first(), group).words());
-      }
-    }
-    boolean link =
-        upgrade.converts()
-            && heard.reports().values().stream()
-                .anyMatch(report -> report.follows(state.epoch()) && !report.wiped());
     return new ReplicaOperations.Accepted(
         Operation.ofUpgrade(
             group,

@@ -1,6 +1,7 @@
 package dev.koi.core.elector;
 
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.Procedure;
 import dev.koi.core.rollout.ServiceChange;
 
 /** A restore, which keeps the first records of one node. */
@@ -15,12 +16,12 @@ final class PlayedRestore extends PlayedOperation {
 
   @Override
   ServiceChange.Kind stepOf(ModelDatabase node) {
-    return operation.concerns(node.replica.name()) ? operation.step() : null;
+    return operation.concerns(node.replica.name()) ? Procedure.of(operation).step() : null;
   }
 
   @Override
   String runScript(ModelDatabase node) {
-    if (operation.step() == ServiceChange.Kind.RESTORE) {
+    if (Procedure.of(operation).step() == ServiceChange.Kind.RESTORE) {
       node.wipe(kept);
       node.restored = true;
     }

@@ -1,6 +1,7 @@
 package dev.koi.core.elector;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.fail;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
@@ -40,6 +41,8 @@ import dev.koi.core.replication.Risk;
 import dev.koi.core.replication.SetChanges;
 import dev.koi.core.rollout.Holds;
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.OperationProcedure;
+import dev.koi.core.rollout.Procedure;
 import dev.koi.core.rollout.ReplicaOperations;
 import dev.koi.core.rollout.RolloutAction;
 import dev.koi.core.rollout.RolloutFailure;
@@ -280,7 +283,8 @@ final class ReplicatedCluster {
   }
 
   private void begin(Operation asked, Function<Operation, PlayedOperation> player) {
-    switch (ReplicaOperations.resolve(asked, situation())) {
+    var procedure = (OperationProcedure) Procedure.of(asked);
+    switch (procedure.admit(situation(), () -> fail("only a drill needs these facts"))) {
       case ReplicaOperations.Accepted(Operation operation) -> running = player.apply(operation);
       case ReplicaOperations.Refused(String why) -> said.add("refused: " + why);
     }

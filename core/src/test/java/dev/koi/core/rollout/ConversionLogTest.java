@@ -33,11 +33,11 @@ class ConversionLogTest {
   @Test
   void beforeTheConsentTheFormerRevisionReturns() {
     for (var stage : List.of(Upgrade.Stage.PREPARE, Upgrade.Stage.STOP, Upgrade.Stage.CONVERT)) {
-      assertThat(in(stage).target().converts()).isTrue();
+      assertThat(Procedure.of(in(stage).target())).isInstanceOf(ConversionProcedure.class);
       Target back = in(stage).failed("cancelled").target();
 
-      assertThat(List.of(back.mode(), back.bundle(), back.converts()))
-          .containsExactly(Target.Mode.TAKE_BACK, "b1", false);
+      assertThat(List.of(back.mode(), back.bundle(), Procedure.of(back).getClass()))
+          .containsExactly(Target.Mode.TAKE_BACK, "b1", ApplyProcedure.class);
     }
   }
 

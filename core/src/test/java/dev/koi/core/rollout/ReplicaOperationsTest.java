@@ -14,17 +14,17 @@ import org.junit.jupiter.api.Test;
 class ReplicaOperationsTest {
   private static String stopped(Operation.Stage stage, Epoch began) {
     Operation.Restore restore = new Operation.Restore("latest", began, stage, null, null);
-    return ReplicaOperations.resultOfStopping(
-        new Operation(
-            Operation.Verb.RESTORE,
-            null,
-            new GroupName("db"),
-            new NodeName("a"),
-            restore,
-            null,
-            null,
-            null),
-        Agreed.EMPTY);
+    return Procedure.of(
+            new Operation(
+                Operation.Verb.RESTORE,
+                null,
+                new GroupName("db"),
+                new NodeName("a"),
+                restore,
+                null,
+                null,
+                null))
+        .resultOfStopping(Agreed.EMPTY);
   }
 
   @Test
@@ -33,11 +33,9 @@ class ReplicaOperationsTest {
         List.of(
             ReplicaFacts.NONE,
             new ReplicaFacts(null, false, null, null, null, List.of(), List.of(), true));
-    assertThat(ReplicaOperations.mayDo(Operation.Verb.RESTORE, cache)).isFalse();
-    assertThat(ReplicaOperations.mayDo(Operation.Verb.BACKUP, cache)).isFalse();
-    assertThat(ReplicaOperations.mayDo(Operation.Verb.PRUNE, cache)).isTrue();
-    assertThat(ReplicaOperations.mayDo(Operation.Verb.RESTORE, List.of(ReplicaFacts.NONE)))
-        .isTrue();
+    assertThat(ReplicaOperations.mayDo(true, cache)).isFalse();
+    assertThat(ReplicaOperations.mayDo(false, cache)).isTrue();
+    assertThat(ReplicaOperations.mayDo(true, List.of(ReplicaFacts.NONE))).isTrue();
   }
 
   @Test
@@ -48,7 +46,7 @@ class ReplicaOperationsTest {
             new ServiceName("pg"),
             new GroupName("db"),
             new NodeName("a"));
-    assertThat(ReplicaOperations.resultOfStopping(operation, Agreed.EMPTY))
+    assertThat(Procedure.of(operation).resultOfStopping(Agreed.EMPTY))
         .contains("writes may wait", "`koi service hand-back pg --group db`");
   }
 
@@ -56,7 +54,7 @@ class ReplicaOperationsTest {
   void pruneSaysWhichCopyMayBeTheOnlyOne() {
     var facts =
         new ReplicaFacts(null, false, null, null, null, List.of("/x", "/y"), List.of("/y"), false);
-    assertThat(ReplicaOperations.deletions(facts, new NodeName("a")))
+    assertThat(PruneProcedure.deletions(facts, new NodeName("a")))
         .containsExactly(
             "/x on a is deleted",
             "/y on a is deleted; it may hold acknowledged writes that the master lacks");
@@ -78,6 +76,6 @@ class ReplicaOperationsTest {
     assertThat(stopped(Operation.Stage.INSTALL, Epoch.NONE)).contains("a may have the restored");
     assertThat(stopped(Operation.Stage.PROMOTE, Epoch.NONE)).contains("a may have the restored");
     assertThat(stopped(Operation.Stage.PROMOTE, new Epoch(7))).contains("too late");
-    assertThat(ReplicaOperations.resultOfStopping(null, Agreed.EMPTY)).isEmpty();
+    assertThat(new ApplyProcedure().resultOfStopping(Agreed.EMPTY)).isEmpty();
   }
 }

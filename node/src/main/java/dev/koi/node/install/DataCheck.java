@@ -1,6 +1,8 @@
 package dev.koi.node.install;
 
 import dev.koi.core.name.GroupName;
+import dev.koi.core.rollout.ConversionProcedure;
+import dev.koi.core.rollout.Procedure;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.Target;
 import dev.koi.services.FolderScan;
@@ -49,7 +51,8 @@ final class DataCheck {
           "replicated: it must stay true, or a node with old data could become master");
     }
     Path before = installed().get(service.place());
-    if (after.equals(before) || (before != null && plan.target.converts())) {
+    if (after.equals(before)
+        || (before != null && Procedure.of(plan.target) instanceof ConversionProcedure)) {
       return false;
     }
     if (before != null

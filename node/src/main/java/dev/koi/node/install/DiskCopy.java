@@ -2,9 +2,21 @@ package dev.koi.node.install;
 
 import dev.koi.config.Configuration;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.rollout.ApplyProcedure;
+import dev.koi.core.rollout.BackupProcedure;
+import dev.koi.core.rollout.ConversionProcedure;
+import dev.koi.core.rollout.DrillProcedure;
 import dev.koi.core.rollout.GroupChange;
+import dev.koi.core.rollout.HandBackProcedure;
 import dev.koi.core.rollout.NodePlan;
+import dev.koi.core.rollout.NodeUpgradeProcedure;
+import dev.koi.core.rollout.Procedure;
+import dev.koi.core.rollout.PruneProcedure;
+import dev.koi.core.rollout.ReinitProcedure;
+import dev.koi.core.rollout.RestoreProcedure;
+import dev.koi.core.rollout.RollingProcedure;
 import dev.koi.core.rollout.Target;
+import dev.koi.core.rollout.UpgradeInquiryProcedure;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
@@ -60,29 +72,40 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
 
   @Override
   public void plan(long ticket, Target target, Bundle bundle, boolean check) {
-    submit(
-        ticket,
-        node -> {
-          if (target.drill() != null) {
-            return new Planned(DrillPlan.of(node, target, check), List.of(), null);
-          }
-          if (target.handsBack()) {
-            return new Planned(HandBack.plan(node, target, check), List.of(), null);
-          }
-          if (target.converts()) {
-            return new Planned(
-                ConversionPlan.of(node, target, cipher(node).open(bundle), check), List.of(), null);
-          }
-          if (target.operation() != null) {
-            return new Planned(OperationPlan.of(node, target, check), List.of(), null);
-          }
-          Definition wanted = cipher(node).open(bundle);
-          CopyPlan plan = new CopyPlan(node, target, wanted, _ -> true);
-          if (check && plan.errors.isEmpty()) {
-            PlanCheck.run(plan);
-          }
-          return plan.planned(DefinitionCipher.redactor(wanted));
-        });
+    submit(ticket, node -> planOn(node, target, bundle, check));
+  }
+
+  private Result planOn(LocalNode node, Target target, Bundle bundle, boolean check)
+      throws IOException {
+    return switch (Procedure.of(target)) {
+      case ApplyProcedure _ -> planRevision(node, target, cipher(node).open(bundle), check);
+      case ConversionProcedure _ ->
+          planned(ConversionPlan.of(node, target, cipher(node).open(bundle), check));
+      case DrillProcedure _ -> planned(DrillPlan.of(node, target, check));
+      case HandBackProcedure _ -> planned(HandBack.plan(node, target, check));
+      case RollingProcedure _ -> planned(OperationPlan.refusingEdits(node, target, check));
+      // Only the check tells whether this node has the version already.
+      case NodeUpgradeProcedure _ -> planned(OperationPlan.refusingEdits(node, target, true));
+      case BackupProcedure _,
+          PruneProcedure _,
+          ReinitProcedure _,
+          RestoreProcedure _,
+          UpgradeInquiryProcedure _ ->
+          planned(OperationPlan.of(node, target, check));
+    };
+  }
+
+  private static Planned planned(NodePlan plan) {
+    return new Planned(plan, List.of(), null);
+  }
+
+  private static Planned planRevision(
+      LocalNode node, Target target, Definition wanted, boolean check) throws IOException {
+    CopyPlan plan = new CopyPlan(node, target, wanted, _ -> true);
+    if (check && plan.errors.isEmpty()) {
+      PlanCheck.run(plan);
+    }
+    return plan.planned(DefinitionCipher.redactor(wanted));
   }
 
   @Override
@@ -90,28 +113,47 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
       long ticket, Target target, Bundle bundle, boolean settings, List<GroupChange> groups) {
     submit(
         ticket,
-        node -> {
-          if (target.handsBack()) {
-            HandBack.carryOut(node, target);
-          }
-          if (target.converts() && groups.stream().anyMatch(GroupChange::stopsGroup)) {
-            Definition wanted = cipher(node).open(bundle);
-            return write(ConversionPlan.copyPlan(node, target, wanted), wanted, false);
-          }
-          if (target.operation() != null) {
-            return new Installed();
-          }
-          Set<GroupName> names =
-              groups.stream().map(GroupChange::group).collect(Collectors.toSet());
-          Definition definition = cipher(node).open(bundle);
-          CopyPlan plan = new CopyPlan(node, target, definition, names::contains);
+        node ->
+            switch (Procedure.of(target)) {
+              case ApplyProcedure _ -> installRevision(node, target, bundle, settings, groups);
+              case ConversionProcedure _ -> installConversion(node, target, bundle, groups);
+              case HandBackProcedure _ -> {
+                HandBack.carryOut(node, target);
+                yield new Installed();
+              }
+              case DrillProcedure _,
+                  RollingProcedure _,
+                  NodeUpgradeProcedure _,
+                  BackupProcedure _,
+                  PruneProcedure _,
+                  ReinitProcedure _,
+                  RestoreProcedure _,
+                  UpgradeInquiryProcedure _ ->
+                  new Installed();
+            });
+  }
 
-          // The services that are stopped by now are those of the earlier plan.
-          if (plan.errors.isEmpty() && !Set.copyOf(plan.groups()).equals(Set.copyOf(groups))) {
-            return new Failed("a service's folder was changed during the roll-out");
-          }
-          return write(plan, definition, settings);
-        });
+  private Result installConversion(
+      LocalNode node, Target target, Bundle bundle, List<GroupChange> groups) throws IOException {
+    if (groups.stream().noneMatch(GroupChange::stopsGroup)) {
+      return new Installed();
+    }
+    Definition wanted = cipher(node).open(bundle);
+    return write(ConversionPlan.copyPlan(node, target, wanted), wanted, false);
+  }
+
+  private Result installRevision(
+      LocalNode node, Target target, Bundle bundle, boolean settings, List<GroupChange> groups)
+      throws IOException {
+    Set<GroupName> names = groups.stream().map(GroupChange::group).collect(Collectors.toSet());
+    Definition definition = cipher(node).open(bundle);
+    CopyPlan plan = new CopyPlan(node, target, definition, names::contains);
+
+    // The services that are stopped by now are those of the earlier plan.
+    if (plan.errors.isEmpty() && !Set.copyOf(plan.groups()).equals(Set.copyOf(groups))) {
+      return new Failed("a service's folder was changed during the roll-out");
+    }
+    return write(plan, definition, settings);
   }
 
   private static Result write(CopyPlan plan, Definition definition, boolean settings)

@@ -4,8 +4,8 @@ import dev.koi.core.message.DefinitionDrift;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
-import dev.koi.core.rollout.NodeUpgrade;
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.Procedure;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.rollout.Upgrade;
@@ -30,22 +30,34 @@ final class OperationPlan {
   private final LocalNode node;
   private final Target target;
   private final Operation operation;
+  private final boolean refusesEdits;
   private final List<GroupChange> groups = new ArrayList<>();
   private final List<NodePlan.Finding> errors = new ArrayList<>();
   private final List<String> notes = new ArrayList<>();
   private @Nullable UpgradeOffer offer;
 
-  private OperationPlan(LocalNode node, Target target, Operation operation) {
+  private OperationPlan(LocalNode node, Target target, Operation operation, boolean refusesEdits) {
     this.node = node;
     this.target = target;
     this.operation = operation;
+    this.refusesEdits = refusesEdits;
   }
 
   /** With {@code check}, a script that can say in advance whether it would succeed is asked. */
   static NodePlan of(LocalNode node, Target target, boolean check) throws IOException {
+    return make(node, target, check, false);
+  }
+
+  /** For an operation whose step puts the files in the service's folder into force. */
+  static NodePlan refusingEdits(LocalNode node, Target target, boolean check) throws IOException {
+    return make(node, target, check, true);
+  }
+
+  private static NodePlan make(LocalNode node, Target target, boolean check, boolean refusesEdits)
+      throws IOException {
     Operation operation = Objects.requireNonNull(target.operation());
-    OperationPlan plan = new OperationPlan(node, target, operation);
-    ServiceChange.Kind kind = operation.step();
+    OperationPlan plan = new OperationPlan(node, target, operation, refusesEdits);
+    ServiceChange.Kind kind = Procedure.of(target).step();
     if (kind != null && operation.concerns(node.name())) {
       for (Map.Entry<GroupName, Path> folder :
           node.folders(node.running().configuration()).entrySet()) {
@@ -101,7 +113,7 @@ final class OperationPlan {
       errors.add(
           new NodePlan.Finding(
               place, "node.cluster_scripts is false, so it runs no program that --program names"));
-    } else if ((check || NodeUpgrade.isOne(operation))
+    } else if (check
         && upgrade != null
         && (upgrade.isInFirstStage() || upgrade.stage() == Upgrade.Stage.DESCRIBE)) {
       try {
@@ -118,14 +130,14 @@ final class OperationPlan {
         errors.add(new NodePlan.Finding(place, String.valueOf(e.getMessage())));
       }
     }
-    if (NodeUpgrade.isReached(operation, offer)) {
+    if (Procedure.of(target).isReached(offer)) {
       return;
     }
     ServiceChange change =
         new ServiceChange(service.name(), kind, InstalledService.scope(service.options()));
     GroupChange step = new GroupChange(group, List.of(change));
     groups.add(step);
-    if (operation.isRolling()) {
+    if (refusesEdits) {
       Path folder = Objects.requireNonNull(service.path().getParent());
       for (InstalledService each :
           step.stopsGroup() ? InstalledService.in(group, folder).values() : List.of(service)) {

@@ -3,6 +3,8 @@ package dev.koi.node.install;
 import dev.koi.config.DefinedSettings;
 import dev.koi.config.file.DurableFiles;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.rollout.ConversionProcedure;
+import dev.koi.core.rollout.Procedure;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.services.FolderScan;
 import dev.koi.services.ServiceFile;
@@ -164,7 +166,7 @@ final class PlanWriter {
               : file.getValue().hash());
     }
     Map<String, String> programs = new TreeMap<>(wanted.programs());
-    if (before != null && plan.target.converts()) {
+    if (before != null && Procedure.of(plan.target) instanceof ConversionProcedure) {
       // The former revision must find the old version again if the conversion is taken back.
       before.programs().forEach(programs::putIfAbsent);
     }

@@ -13,6 +13,8 @@ import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.DrillAdmission;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.OperationProcedure;
+import dev.koi.core.rollout.Procedure;
 import dev.koi.core.rollout.ReplicaOperations;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
@@ -77,18 +79,12 @@ final class ChangeDraft {
     this.asked = now;
     this.pieces = new Pieces(request.bundle(), request.pieces());
     long next = leader.store().log().highest() + 1;
-    Operation operation = request.operation();
     long origin = request.origin() < 0 ? Long.MAX_VALUE : request.origin();
     Revision proposed =
         new Revision(next, origin, request.bundle(), request.pieces(), 0, null, null, "", null);
-    Target ofRevision =
-        Target.of(Target.Mode.ROLL_OUT, request.id(), proposed, Long.MAX_VALUE, request.options());
     this.target =
-        operation == null
-            ? ofRevision
-            : operation.converts()
-                ? ofRevision.with(operation)
-                : Target.of(request.id(), operation, request.options());
+        Procedure.of(request.operation())
+            .target(request.id(), proposed, Long.MAX_VALUE, request.options());
   }
 
   Moment asked() {
@@ -154,12 +150,13 @@ final class ChangeDraft {
    * Returns false if it has refused the operation. One that has begun is only asked about again.
    */
   private boolean resolveOperation(Situation at) {
-    Operation asked = target.operation();
+
     Rollout known = leader.store().log().rollout();
-    if (asked == null || (known != null && known.id() == target.token())) {
+    if (!(Procedure.of(target) instanceof OperationProcedure procedure)
+        || (known != null && known.id() == target.token())) {
       return true;
     }
-    if (hasHadItsDrill(asked, known)) {
+    if (hasHadItsDrill(procedure.operation(), known)) {
       close(response(ChangeAnswer.of(ChangeAnswer.State.UNCHANGED, -1, List.of(), 0)));
       return false;
     }
@@ -167,9 +164,7 @@ final class ChangeDraft {
       close(Response.refused(Refusal.FAILED, underWay(known)));
       return false;
     }
-    switch (asked.drill() == null
-        ? ReplicaOperations.resolve(asked, at)
-        : DrillAdmission.resolve(asked, at, leader.drillFacts().apply(at.now()))) {
+    switch (procedure.admit(at, () -> leader.drillFacts().apply(at.now()))) {
       case ReplicaOperations.Accepted(Operation operation) -> target = target.with(operation);
       case ReplicaOperations.Refused(String why) -> close(Response.refused(Refusal.FAILED, why));
     }
@@ -243,7 +238,7 @@ final class ChangeDraft {
     if (rollout != null && rollout.isUnderWay()) {
       return underWay(rollout);
     }
-    if ((request.operation() == null || target.converts()) && request.base() != log.current()) {
+    if (Procedure.of(target).installsRevision() && request.base() != log.current()) {
       return "revision %d was applied meanwhile; look at it, and try again"
           .formatted(log.current());
     }
@@ -296,22 +291,9 @@ final class ChangeDraft {
             caller.envelope().reason(),
             request.summary(),
             null);
-    Operation operation = target.operation();
-    DefinitionLog next =
-        operation == null
-            ? log.begin(revision, start, review.isTakenBackOnFailure())
-            : operation.converts()
-                ? log.begin(revision, operation, start)
-                : log.begin(operation, start);
-    String order =
-        operation == null
-            ? "apply, revision %d (%s)".formatted(number, request.summary())
-            : (operation.service() == null && operation.drill() == null ? "replica " : "")
-                + operation.verb().word()
-                + " "
-                + operation.subject()
-                + (operation.restore() == null ? "" : " --to " + operation.restore().to())
-                + (operation.upgrade() == null ? "" : " --to " + operation.upgrade().to());
+    Procedure procedure = Procedure.of(target);
+    DefinitionLog next = procedure.begin(log, revision, start, review.isTakenBackOnFailure());
+    String order = procedure.describe(revision);
     store.replace(
         next,
         () -> leader.diary().note(new NodeReason.Ordered(order, by, caller.envelope().reason())),

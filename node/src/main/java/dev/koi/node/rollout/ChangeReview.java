@@ -11,12 +11,12 @@ import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.PriorFault;
+import dev.koi.core.rollout.Procedure;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.RolloutPreview;
 import dev.koi.core.rollout.RolloutStep;
 import dev.koi.core.rollout.TakenAddress;
 import dev.koi.core.rollout.Target;
-import dev.koi.core.rollout.Upgrade;
 import dev.koi.core.rollout.UpgradeOffer;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
@@ -43,6 +43,7 @@ final class ChangeReview {
   private final Situation at;
   private final DefinitionLog log;
   private final ChangeRequest request;
+  private final Procedure procedure;
   private final Map<NodeId, NodePlan> plans;
   private final Map<List<String>, List<String>> errors = new LinkedHashMap<>();
   private final Map<List<String>, List<String>> warnings = new LinkedHashMap<>();
@@ -52,6 +53,7 @@ final class ChangeReview {
     this.at = at;
     this.log = log;
     this.request = request;
+    this.procedure = Procedure.of(request.operation());
     this.plans = plans;
   }
 
@@ -77,7 +79,7 @@ final class ChangeReview {
     Revision current = log.currentRevision();
     boolean same =
         current.bundle().equals(request.bundle()) && current.failure() == null && !isStoreBehind();
-    return (request.operation() != null && !request.operation().converts()) || same
+    return !procedure.installsRevision() || same
         ? log.current()
         : Math.max(log.highest(), highestOfNodes()) + 1;
   }
@@ -96,13 +98,13 @@ final class ChangeReview {
           plan.errors().forEach(error -> note(errors, node, error.place(), error.text()));
           plan.warnings().forEach(warning -> note(warnings, node, "", warning));
         });
-    boolean empty = target.drill() == null && plans.values().stream().allMatch(NodePlan::isEmpty);
+    boolean empty = !procedure.hasWork(plans.values());
     if (declarations != null) {
       declarations.errors().forEach(this::error);
     }
     if (errors.isEmpty()) {
       checkRestart(empty);
-      checkConversion(target);
+      checkWayBack();
       checkMaintenance(empty);
       checkRestartOfDaemons();
       plans.forEach(this::checkAddresses);
@@ -110,11 +112,6 @@ final class ChangeReview {
     noteAbsent(members);
     if (!errors.isEmpty()) {
       return answer(ChangeAnswer.State.REFUSED, List.of(), List.of());
-    }
-    Upgrade upgrade = target.operation() == null ? null : target.operation().upgrade();
-    if (upgrade != null && upgrade.stage() == Upgrade.Stage.DESCRIBE) {
-      // It is never committed, so that no request can begin this stage.
-      return answer(ChangeAnswer.State.UNCHANGED, List.of(), List.of());
     }
     if (empty && revision() == log.current()) {
       return answer(ChangeAnswer.State.UNCHANGED, List.of(), List.of());
@@ -128,8 +125,7 @@ final class ChangeReview {
     }
     preview.cautions().forEach(text -> note(warnings, null, "", NodePlan.CAUTION + text));
     List<String> interruptions = new ArrayList<>(preview.interruptions());
-    Operation operation = request.operation();
-    if (operation != null && operation.verb() == Operation.Verb.PRUNE && interruptions.isEmpty()) {
+    if (procedure.changesNothing(preview)) {
       return answer(ChangeAnswer.State.UNCHANGED, List.of(), List.of());
     }
     if (isStoreBehind()) {
@@ -177,8 +173,8 @@ final class ChangeReview {
       }
       return;
     }
-    if (empty && operation.verb() == Operation.Verb.HAND_BACK && !warnings.isEmpty()) {
-      return; // the nodes tell of an earlier hand-back
+    if (empty && procedure.reportsEarlierRun() && !warnings.isEmpty()) {
+      return;
     }
     String name = operation.service().text();
     if (groups().size() > 1) {
@@ -196,8 +192,8 @@ final class ChangeReview {
   }
 
   /** Its way back is the current revision, which must be known to work. */
-  private void checkConversion(Target target) {
-    if (target.converts()
+  private void checkWayBack() {
+    if (procedure.needsWayBack()
         && (!isTakenBackOnFailure()
             || log.currentRevision().failure() != null
             || revision() == log.current())) {

@@ -11,7 +11,7 @@ import dev.koi.core.problem.Finding;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.DrillAdmission;
-import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.Procedure;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.Target;
@@ -192,12 +192,12 @@ public final class DefinitionHandler implements RequestHandler {
       cancel(current, request.id(), envelope, reply, now);
       return;
     }
-    Operation operation = request.operation();
-    boolean handsBack =
-        request.options().keepsLocal() != null
-            || (operation != null && operation.verb() == Operation.Verb.HAND_BACK);
-    if (handsBack && cluster.agreed().level() < FeatureLevel.HAND_BACK) {
-      reply.with(needsLevel(FeatureLevel.HAND_BACK));
+    int level =
+        request.options().keepsLocal() == null
+            ? Procedure.of(request.operation()).requiredLevel()
+            : FeatureLevel.HAND_BACK;
+    if (cluster.agreed().level() < level) {
+      reply.with(needsLevel(level));
       return;
     }
     if (!drafts.containsKey(request.id()) && drafts.size() >= MAX_DRAFTS) {

@@ -6,6 +6,7 @@ import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.NodeProgress;
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.Procedure;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutStep;
@@ -87,7 +88,7 @@ final class DefinitionViews {
     boolean rolling =
         rollout != null
             && rollout.phase() == Rollout.Phase.RUNNING
-            && (rollout.operation() == null || rollout.operation().converts());
+            && log.procedure().installsRevision();
     return revision.failure() != null ? "failed" : rolling ? "rolling-out" : "current";
   }
 
@@ -112,7 +113,7 @@ final class DefinitionViews {
         rollout.failure(),
         steps(shown),
         rollout.isUnderWay()
-            ? waiting(steps, operation == null || operation.isRolling(), cluster, now)
+            ? waiting(steps, Procedure.of(operation).toleratesPriorFaults(), cluster, now)
             : null);
   }
 
@@ -168,15 +169,9 @@ final class DefinitionViews {
         + switch (rollout.phase()) {
           case RUNNING -> " is under way";
           case DONE -> " is done";
-          case TAKING_BACK ->
-              (log.drill() == null ? " has failed, and is being taken back: " : " is ending: ")
-                  + rollout.failure();
+          case TAKING_BACK -> log.procedure().failureWords(false) + rollout.failure();
           case TAKEN_BACK -> " was taken back, and revision " + log.current() + " counts";
-          case FAILED ->
-              (log.drill() != null && log.drill().failure() == null
-                      ? " has stopped: "
-                      : " has failed: ")
-                  + rollout.failure();
+          case FAILED -> log.procedure().failureWords(true) + rollout.failure();
         };
   }
 }

@@ -10,12 +10,13 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.DrillAdmission;
+import dev.koi.core.rollout.DrillProcedure;
 import dev.koi.core.rollout.DrillSteps;
 import dev.koi.core.rollout.Holds;
 import dev.koi.core.rollout.NodeProgress;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.PriorFault;
-import dev.koi.core.rollout.ReplicaOperations;
+import dev.koi.core.rollout.Procedure;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutAction;
 import dev.koi.core.rollout.RolloutFailure;
@@ -89,7 +90,9 @@ final class RolloutDriver {
   boolean step(Situation at) {
     DefinitionLog log = store.log();
     Target target = log.target();
-    controller.converted(target == null ? Map.of() : converted(target.operation()));
+    Map<GroupName, NodeName> converted =
+        target == null ? Map.of() : Procedure.of(target).convertedNodes();
+    controller.converted(converted);
     if (target == null) {
       boolean busy = endOperation(at);
       return releaseHolds(log, at) || busy;
@@ -107,11 +110,8 @@ final class RolloutDriver {
     Work current = work;
     current.channels.update(at.heard(), at.now());
     boolean finished = false;
-    Operation operation = target.operation();
-    if (operation != null && operation.converts()) {
-      // SAFETY D12: a grant that is proposed must be seen before the next consent is decided.
-      steered.add(Objects.requireNonNull(operation.group()));
-    }
+    // SAFETY D12: a grant that is proposed must be seen before the next consent is decided.
+    steered.addAll(converted.keySet());
     if (store.isFree(at.now()) && !isSteering()) {
       for (RolloutAction action :
           current.scheduler.decide(at, log.holds(), current.channels.progress())) {
@@ -124,12 +124,6 @@ final class RolloutDriver {
       }
     }
     return current.channels.send(at.now()) || !finished || log.isRollingOut();
-  }
-
-  private static Map<GroupName, NodeName> converted(@Nullable Operation operation) {
-    return operation != null && operation.converts() && operation.node() != null
-        ? Map.of(Objects.requireNonNull(operation.group()), operation.node())
-        : Map.of();
   }
 
   /**
@@ -170,7 +164,7 @@ final class RolloutDriver {
       case RolloutAction.Hold(Holds holds) -> replace(log.with(holds), () -> {});
       case RolloutAction.Fail(RolloutFailure why) -> fail(log, why);
       case RolloutAction.Finish _ -> {
-        if (log.isRollingOut() && log.drill() != null) {
+        if (log.isRollingOut() && log.procedure() instanceof DrillProcedure) {
           endDrill(log, at);
         } else if (log.isRollingOut()) {
           DefinitionLog next = log.finished();
@@ -193,10 +187,7 @@ final class RolloutDriver {
     if (store.isFree(now)) {
       String by = order.by() == null ? "" : " by " + order.by();
       DefinitionLog next =
-          log.failed(
-              "it was stopped"
-                  + by
-                  + ReplicaOperations.resultOfStopping(rollout.operation(), agreed));
+          log.failed("it was stopped" + by + log.procedure().resultOfStopping(agreed));
       if (next.equals(log)) {
         return true; // A conversion is withdrawing its grant already.
       }
@@ -264,9 +255,9 @@ final class RolloutDriver {
 
   /** Of a roll-out that has stopped, only those that have ended: the others never will. */
   List<RolloutStep> steps(Rollout rollout) {
-    Operation operation = rollout.operation();
-    if (operation != null && operation.drill() != null) {
-      return DrillSteps.of(operation);
+    List<RolloutStep> stored = Procedure.of(rollout.operation()).storedSteps();
+    if (stored != null) {
+      return stored;
     }
     if (rollout.id() != stepsOf) {
       return List.of();

@@ -9,9 +9,13 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.problem.Finding;
 import dev.koi.core.problem.ProblemKind;
+import dev.koi.core.rollout.ConversionProcedure;
 import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.DrillProcedure;
 import dev.koi.core.rollout.NodeProgress;
 import dev.koi.core.rollout.Operation;
+import dev.koi.core.rollout.Procedure;
+import dev.koi.core.rollout.RestoreProcedure;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView;
@@ -79,7 +83,9 @@ public final class DefinitionFindings {
   /** Of a roll-out that is under way, and stands as {@code state} says. */
   public static Finding ofRollout(Rollout rollout, String state, ClusterView cluster, Moment now) {
     Operation operation = rollout.operation();
-    NodeName node = operation == null || operation.restore() == null ? null : operation.node();
+    Procedure procedure = Procedure.of(operation);
+    NodeName node =
+        procedure instanceof RestoreProcedure restore ? restore.operation().node() : null;
     GroupName group = operation == null ? null : operation.group();
     if (node != null
         && group != null
@@ -96,8 +102,7 @@ public final class DefinitionFindings {
           .inGroup(group)
           .about(node);
     }
-    if (operation != null
-        && operation.converts()
+    if (procedure instanceof ConversionProcedure
         && group != null
         && cluster.agreed().group(group).manual()
         && cluster.agreed().group(group).holder() == null) {
@@ -109,9 +114,7 @@ public final class DefinitionFindings {
           .inGroup(group);
     }
     String next =
-        (operation != null && operation.drill() != null
-                ? "wait"
-                : "wait, the nodes differ until it ends")
+        (procedure instanceof DrillProcedure ? "wait" : "wait, the nodes differ until it ends")
             + "; `koi config history` shows its steps";
     return ProblemKind.ROLLOUT_RUNNING.of(
         state,

@@ -374,7 +374,8 @@ class ServiceInstallTest {
 
   private List<NodePlan.Finding> errorsOf(Operation.Verb verb) throws IOException {
     Operation operation = Operation.of(verb, new ServiceName("app"), null, null);
-    return OperationPlan.of(node.local(), Target.of(1, operation, RolloutOptions.DEFAULT), true)
+    return OperationPlan.refusingEdits(
+            node.local(), Target.of(1, operation, RolloutOptions.DEFAULT), true)
         .errors();
   }
 }
