@@ -107,6 +107,12 @@ public final class ReplicaRunner {
   private boolean masterAnswered;
 
   /**
+   * Whether the service was started after the last {@code follow}. That call may have stopped it,
+   * so its error stays until the next one begins.
+   */
+  private boolean startedSinceFollow;
+
+  /**
    * A runner that has run nothing yet.
    *
    * @param record from the state file
@@ -228,6 +234,10 @@ public final class ReplicaRunner {
       forgetService(now);
     }
     stage = service.stage();
+    if (service.starting()) {
+      failures.remove(ReplicaAction.POSITION);
+      startedSinceFollow = true;
+    }
     if (following != null && stage == Stage.NOT_READY) {
       log(
           false,
@@ -462,6 +472,10 @@ public final class ReplicaRunner {
       case ReplicaTask.Follow follow -> {
         answer = null;
         data.invalidate();
+        if (startedSinceFollow) {
+          failures.remove(ReplicaAction.FOLLOW);
+          startedSinceFollow = false;
+        }
         if (!failures.containsKey(ReplicaAction.FOLLOW)) {
           log(false, "Running %s/follow: the master is %s".formatted(name, follow.master()));
         }
@@ -776,9 +790,15 @@ public final class ReplicaRunner {
 
   /** The scripts whose last call failed, and the progress of the one that runs. */
   public List<ServiceProblem> problems() {
-    List<ServiceProblem> all = new ArrayList<>(failures.values());
+    List<ServiceProblem> all = new ArrayList<>();
     ReplicatedService service = at == null ? null : at.service();
+    if (service == null || !service.starting()) {
+      all.addAll(failures.values());
+    }
     ReplicaTask task = slot.task();
+    if (task instanceof ReplicaTask.Follow) { // a replica that is being copied may have no position
+      all.remove(failures.get(ReplicaAction.POSITION));
+    }
     if (service != null && task != null && slot.progress() != null) {
       String script = service.spec().name() + "/" + task.action().word();
       String text = script + " is in progress: " + slot.progress();

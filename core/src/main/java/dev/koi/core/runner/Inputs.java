@@ -144,7 +144,9 @@ final class Inputs {
           return running != null
                   && running.id() == progress.launchId()
                   && running.mayProgress(turn.mayDemoteSlowly(service))
-              ? service.withRunning(running.progressed(turn.now)).withMessage(progress.text())
+              ? service
+                  .withRunning(running.progressed(progress.text(), turn.now))
+                  .withMessage(progress.text())
               : service;
         });
   }

@@ -1,5 +1,6 @@
 package dev.koi.core.runner;
 
+import dev.koi.core.message.Action;
 import dev.koi.core.replication.ReplicaFacts;
 import dev.koi.core.service.ServiceOptions;
 import java.util.ArrayList;
@@ -9,6 +10,7 @@ import java.util.List;
  * A service with {@code replicated true}, as its group's runner sees it.
  *
  * @param busy whether one of its scripts is running
+ * @param starting whether that script is {@code start}
  * @param facts what its last status said
  */
 public record ReplicatedService(
@@ -16,6 +18,7 @@ public record ReplicatedService(
     ServiceOptions.Replicated settings,
     Stage stage,
     boolean busy,
+    boolean starting,
     ReplicaFacts facts) {
 
   /** Where the service is. */
@@ -40,12 +43,14 @@ public record ReplicatedService(
     for (ServiceRun service : state.services().values()) {
       ServiceOptions.Replicated settings = service.spec().options().replication();
       if (settings != null && !service.gone() && service.spec().setup().isRunnable()) {
+        Running running = service.running();
         found.add(
             new ReplicatedService(
                 service.spec(),
                 settings,
                 stage(service),
-                service.running() != null,
+                running != null,
+                running != null && running.action() == Action.START,
                 service.findings().facts()));
       }
     }

@@ -49,6 +49,9 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
         Moment hungAt = running.begun().plus(check ? limit : STALLED_AFTER);
         if (now.isBefore(hungAt)) {
           validUntil = earlier(validUntil, hungAt);
+          if (running.action() == Action.START && running.progress() != null) {
+            problems.add(starting(service, running.progress()));
+          }
         } else {
           problems.add(check ? hung(service, running, limit) : stalled(service, running));
         }
@@ -102,6 +105,13 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
             .of(
                 service.name() + " is not promoted, although this node is the master",
                 "wait: it is promoted once it has started and its status passes; see the log there")
+            .ofService(service.name()));
+  }
+
+  private static ServiceProblem starting(ServiceRun service, String progress) {
+    return ServiceProblem.of(
+        ProblemKind.SCRIPT_IN_PROGRESS
+            .of(service.name() + "/start is in progress: " + progress, "wait")
             .ofService(service.name()));
   }
 

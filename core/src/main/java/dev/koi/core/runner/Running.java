@@ -3,6 +3,7 @@ package dev.koi.core.runner;
 import dev.koi.core.message.Action;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A script that runs.
@@ -12,6 +13,7 @@ import java.time.Duration;
  * @param next when the next means is taken: SIGTERM, then SIGKILL, then it is given up
  * @param killed it got its SIGKILL. It may live all the same: one that waits for a disk that hangs ends when
  *     the disk does not any more
+ * @param progress what it has last reported as its progress; null if nothing, or if it is being ended
  */
 record Running(
     long id,
@@ -21,12 +23,13 @@ record Running(
     Duration given,
     Moment next,
     Fate fate,
-    boolean killed) {
+    boolean killed,
+    @Nullable String progress) {
 
   private static final Duration DISK_STALL_TIMEOUT = Duration.ofSeconds(60);
 
   static Running begun(long id, Action action, Script script, Moment now, Duration given) {
-    return new Running(id, action, script, now, given, now.plus(given), Fate.FREE, false);
+    return new Running(id, action, script, now, given, now.plus(given), Fate.FREE, false, null);
   }
 
   /** Whether its outcome counts. */
@@ -40,11 +43,11 @@ record Running(
   }
 
   Running doomed(Fate doom, Moment killAt) {
-    return new Running(id, action, script, begun, given, killAt, doom, false);
+    return new Running(id, action, script, begun, given, killAt, doom, false, null);
   }
 
   Running killed(Fate doom, Moment givenUpAt) {
-    return new Running(id, action, script, begun, given, givenUpAt, doom, true);
+    return new Running(id, action, script, begun, given, givenUpAt, doom, true, null);
   }
 
   /** A start and a promote may have to recover data, and a demote to write it, for as long as that takes. */
@@ -53,8 +56,8 @@ record Running(
         && (action == Action.START || action == Action.PROMOTE || (action == Action.DEMOTE && leaseLasts));
   }
 
-  Running progressed(Moment now) {
-    return begun(id, action, script, now, given);
+  Running progressed(String text, Moment now) {
+    return new Running(id, action, script, now, given, now.plus(given), fate, killed, text);
   }
 
   /** Most stalls end by themselves, and a server that waits for its disk cannot be stopped anyway. */
@@ -67,7 +70,7 @@ record Running(
   Running bounded(Moment bound) {
     boolean sooner = fate == Fate.FREE && bound.isBefore(next);
     return sooner
-        ? new Running(id, action, script, begun, bound.since(begun), bound, fate, killed)
+        ? new Running(id, action, script, begun, bound.since(begun), bound, fate, killed, progress)
         : this;
   }
 }

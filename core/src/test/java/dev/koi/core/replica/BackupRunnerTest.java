@@ -33,7 +33,7 @@ class BackupRunnerTest {
             null, false, null, lastBackup, null, List.of(), List.of(), false, wantsFirst);
     var service =
         new ReplicatedService(
-            ReplicaFixture.SPEC, settings, ReplicatedService.Stage.PROMOTED, false, facts);
+            ReplicaFixture.SPEC, settings, ReplicatedService.Stage.PROMOTED, false, false, facts);
     runner.step(master ? service : null, new ReplicaConditions.WallTime(START + seconds(), 0), now);
   }
 

@@ -30,6 +30,50 @@ class ReplicaFaultsTest extends ReplicaFixture {
   private static final Duration FIRST_RETRY = Duration.ofMillis(200);
 
   @Test
+  void anErrorOfPositionEndsWhenTheServiceStartsAgain() {
+    vacant(1);
+    exit(1, "Connection refused");
+
+    restart();
+
+    assertThat(runner.problems()).isEmpty();
+  }
+
+  @Test
+  void anErrorOfFollowIsNotShownDuringTheNextStartAndTheCallAfterIt() {
+    granted(2, B, 100, 1);
+    exit(0, "100");
+    exit(1, "The server has exited");
+
+    restart();
+    assertThat(runner.problems()).hasSize(1);
+    enter(Stage.READY);
+    awaitWake();
+    exit(0, "100");
+
+    assertThat(task()).isInstanceOf(ReplicaTask.Follow.class);
+    assertThat(runner.problems()).isEmpty();
+  }
+
+  @Test
+  void anUnknownPositionIsNoProblemWhileFollowRuns() {
+    granted(2, B, 100, 1);
+    exit(1, "The server is still copying");
+
+    assertThat(task()).isInstanceOf(ReplicaTask.Follow.class);
+    assertThat(runner.problems()).isEmpty();
+  }
+
+  private void restart() {
+    assertThat(runner.problems()).hasSize(1);
+    starting = true;
+    enter(Stage.DOWN);
+    assertThat(runner.problems()).isEmpty();
+    starting = false;
+    enter(Stage.CHECKING);
+  }
+
+  @Test
   void aScriptOverItsTimeGetsSigtermAndWhatItLeavesSigkill() {
     vacant(1);
     long id = launchId();

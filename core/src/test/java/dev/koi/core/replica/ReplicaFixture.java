@@ -65,6 +65,7 @@ abstract class ReplicaFixture {
   /** The time of day when {@link #now} was 0. */
   long seconds;
 
+  boolean starting;
   boolean diskHangs;
   boolean replicated = true;
   Moment now = Moment.ofMillis(0);
@@ -165,7 +166,10 @@ abstract class ReplicaFixture {
 
     boolean changed = true;
     while (changed) {
-      var service = replicated ? new ReplicatedService(SPEC, settings, stage, false, facts) : null;
+      var service =
+          replicated
+              ? new ReplicatedService(SPEC, settings, stage, starting, starting, facts)
+              : null;
       List<ReplicaOutput> fresh =
           runner.step(
               new ReplicaConditions(

@@ -12,6 +12,7 @@ import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.runner.FailureEntry;
 import dev.koi.core.runner.RunnerProblems;
@@ -173,10 +174,12 @@ final class SelfReport {
     return basis == null ? null : scriptProblems.validUntil();
   }
 
-  /** What blocks a failover is in the log already, with the reasons of the runner. */
+  /** What blocks a failover is in the log already, with the reasons of the runner. So is progress. */
   private void update(RunnerProblems next) {
     for (ServiceProblem problem : next.list()) {
-      boolean logged = problem.impact() == ServiceProblem.Impact.BLOCKS_FAILOVER;
+      boolean logged =
+          problem.impact() == ServiceProblem.Impact.BLOCKS_FAILOVER
+              || problem.is(ProblemKind.SCRIPT_IN_PROGRESS);
       if (!logged && !scriptProblems.list().contains(problem)) {
         diary.warn(problem.text());
       }
