@@ -14,7 +14,7 @@ final class NodeSettings {
       Setting.optional(
           "node.name",
           new Kind.Name(),
-          "the host's name",
+          "the host's name at the first start",
           "What this node is called; `koinode -n` wins.");
 
   static final Setting<ZoneName> ZONE =

@@ -12,6 +12,7 @@ import dev.koi.config.Configuration;
 import dev.koi.config.EtcdConfig;
 import dev.koi.config.EtcdInstallation;
 import dev.koi.config.HostName;
+import dev.koi.config.KeptName;
 import dev.koi.config.KeyBook;
 import dev.koi.config.KeyChange;
 import dev.koi.config.KeyRow;
@@ -164,7 +165,8 @@ final class ConfigCheck implements Callable<Integer>, Documented {
   private @Nullable Configuration load(List<Path> files) {
     String nameless = null;
     try {
-      host = HostName.read();
+      Configuration unnamed = Loader.loadAtStart(files, null).configuration();
+      host = unnamed == null ? HostName.read() : KeptName.resolve(unnamed.node());
     } catch (IOException e) {
       nameless = e.getMessage() + ": write node.name, or start koinode with -n";
     }

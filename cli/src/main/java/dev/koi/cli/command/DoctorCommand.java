@@ -15,7 +15,7 @@ import dev.koi.cli.request.RequestSender;
 import dev.koi.cli.setup.Privileges;
 import dev.koi.cli.support.SupportBundle;
 import dev.koi.config.Configuration;
-import dev.koi.config.HostName;
+import dev.koi.config.KeptName;
 import dev.koi.config.Loader;
 import dev.koi.config.doctor.Diagnosis;
 import dev.koi.config.doctor.MachineCheck;
@@ -152,9 +152,8 @@ final class DoctorCommand implements Callable<Integer>, Documented {
   }
 
   private static NodeName nameOf(Configuration configuration) {
-    NodeName name = configuration.node().name();
     try {
-      return name == null ? HostName.read() : name;
+      return KeptName.resolve(configuration.node());
     } catch (IOException _) {
       return new NodeName("localhost"); // only a label here; `koi config check` warns of it
     }

@@ -3,10 +3,10 @@ package dev.koi.cli.command;
 import dev.koi.config.Configuration;
 import dev.koi.config.Configuration.Endpoint;
 import dev.koi.config.EtcdConfig;
-import dev.koi.config.HostName;
 import dev.koi.config.InitFile;
 import dev.koi.config.InitOptions;
 import dev.koi.config.InitOptions.Folders;
+import dev.koi.config.KeptName;
 import dev.koi.config.Loader;
 import dev.koi.config.PeersFile;
 import dev.koi.config.TiebreakChoice;
@@ -39,6 +39,10 @@ final class ExistingNode {
     this.file = file;
     this.existing = LocalConfiguration.valid(Loader.loadAtStart(List.of(file), null));
     this.ring = ClusterKey.ring(existing.cluster());
+  }
+
+  NodeName nodeName() throws IOException {
+    return name(existing);
   }
 
   KeyRing ring() {
@@ -150,8 +154,7 @@ final class ExistingNode {
   }
 
   private static NodeName name(Configuration configuration) throws IOException {
-    NodeName name = configuration.node().name();
-    return name == null ? HostName.read() : name;
+    return KeptName.resolve(configuration.node());
   }
 
   private static String lastResort(Configuration configuration) {

@@ -214,14 +214,16 @@ final class Init implements Callable<Integer>, Documented {
     Path file = options.files.isEmpty() ? ConfigPlace.of(folder) : options.files.getFirst();
     List<String> found = address == null ? OwnAddress.candidates() : List.of(address);
     NodeList nodes = NodeList.parse(found.size() == 1 ? found.getFirst() : "127.0.0.1", port);
-    NodeName self = name == null ? ofHost() : called(name);
+    ExistingNode existing = ifMissing && Files.exists(file) ? new ExistingNode(file) : null;
+    NodeName self = name != null ? called(name) : existing != null ? existing.nodeName() : ofHost();
     InitOptions.Voters voters = voters(nodes, self);
     Folders folders = folder == null ? Folders.standard() : NewCluster.below(folder);
-    Own own = new Own(name == null ? null : self, isElector(voters, self), port, folders);
     boolean alone = voters.equals(new InitOptions.Named(List.of(self))) && nodes.names().size() <= 1;
+    // A file that lists several nodes may be copied to the others, so it gets only a name that was given.
+    boolean named = name != null || alone || existing != null;
+    Own own = new Own(named ? self : null, isElector(voters, self), port, folders);
     Path key = file.resolveSibling("koi.key");
-    if (ifMissing && Files.exists(file)) {
-      ExistingNode existing = new ExistingNode(file);
+    if (existing != null) {
       existing.compareInit(node(own, nodes, voters, secret(key)), address != null || electors != null);
       existing.requireNoDifference();
       said.add(ExistingNode.unchanged(file));

@@ -16,13 +16,12 @@ import dev.koi.cli.render.Words;
 import dev.koi.cli.request.Reply;
 import dev.koi.cli.setup.OfflineUnitBlocks;
 import dev.koi.config.Configuration;
-import dev.koi.config.HostName;
+import dev.koi.config.KeptName;
 import dev.koi.config.Loaded;
 import dev.koi.config.Loader;
 import dev.koi.config.Problem;
 import dev.koi.config.Severity;
 import dev.koi.core.name.GroupName;
-import dev.koi.core.name.NodeName;
 import dev.koi.services.FolderScan;
 import dev.koi.services.TemplateStamp;
 import dev.koi.services.definition.Definition;
@@ -100,8 +99,7 @@ final class ServiceCommands {
               .map(Problem::toString)
               .collect(Collectors.joining("\n")));
     }
-    NodeName name = configuration.node().name();
-    return new GroupFolders(configuration, name == null ? HostName.read() : name);
+    return new GroupFolders(configuration, KeptName.resolve(configuration.node()));
   }
 
   /** After the services' folders were changed. */

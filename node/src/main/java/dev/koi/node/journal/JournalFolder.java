@@ -116,6 +116,17 @@ public final class JournalFolder implements AutoCloseable {
     return journal;
   }
 
+  /** Whose journal this is; null if there is none. It changes nothing, so another process may own it. */
+  public static Note.@Nullable Identity identityIn(Path folder) throws IOException, DamagedJournal {
+    List<Segments.One> segments = Files.isDirectory(folder) ? Segments.in(folder).current() : List.of();
+    Replay replay = new Replay();
+    if (!segments.isEmpty()) {
+      Segments.One base = segments.getFirst();
+      JournalFile.read(base.file(), base.number(), true, replay::add);
+    }
+    return replay.identity();
+  }
+
   /** All that was read is made safe, and what is not needed goes, before anything is added. */
   private void goOn(Segments found, Segments.One last, JournalFile.Found end) throws IOException {
     try {

@@ -3,6 +3,7 @@ package dev.koi.node.start;
 import dev.koi.config.Configuration;
 import dev.koi.config.EtcdConfig;
 import dev.koi.config.GatewayMark;
+import dev.koi.config.KeptName;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.Owed;
@@ -102,6 +103,7 @@ final class House implements AutoCloseable {
       RealDisk disk = doors.opened(disk(node.stateDir()));
       RealLedger ledger =
           keepsStore(plan) ? doors.opened(ledger(plan, Path.of(node.stateDir()), disk)) : null;
+      keepName(plan);
       door = kept == null ? door(runDir, outside.mailbox()) : kept;
       Addresses addresses = Addresses.of(plan.configuration().cluster().transport());
       datagrams = doors.opened(UdpDatagrams.open(udp(node, addresses), loop));
@@ -308,6 +310,14 @@ final class House implements AutoCloseable {
         node.port(), node.incrementPort(), addresses.groups(), node.reuseAddress());
   }
 
+  private void keepName(Reread.Fresh plan) {
+    try {
+      KeptName.update(plan.configuration().node(), plan.name());
+    } catch (IOException e) {
+      journal.say(Level.WARN, "Cannot record this node's name in node.state_dir: " + Words.of(e));
+    }
+  }
+
   private RealDisk disk(String folder) throws IOException {
     try {
       return new RealDisk(Path.of(folder), loop);
@@ -345,9 +355,10 @@ final class House implements AutoCloseable {
     if (found != null && !found.member().name().equals(plan.name())) {
       ledger.close();
       throw new CannotStart(
-          "this node is called %s, and its store was created as %s: give it that name again, or remove %s"
-              .formatted(plan.name(), found.member().name(), stateFolder.resolve(RealLedger.FOLDER))
-              + " and add the node again");
+          ("this node is called %1$s, and its store was created as %2$s: write `name %2$s` in the section"
+                  + " node of koi.conf, and start koinode without -n. Only if this machine is a clone, and"
+                  + " %2$s still has its own store, empty %3$s instead")
+              .formatted(plan.name(), found.member().name(), stateFolder));
     }
     return ledger;
   }

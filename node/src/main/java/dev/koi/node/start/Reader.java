@@ -3,6 +3,7 @@ package dev.koi.node.start;
 import dev.koi.config.Configuration;
 import dev.koi.config.EtcdConfig;
 import dev.koi.config.HostName;
+import dev.koi.config.KeptName;
 import dev.koi.config.Loaded;
 import dev.koi.config.Loader;
 import dev.koi.config.PeersFile;
@@ -11,8 +12,11 @@ import dev.koi.config.Severity;
 import dev.koi.config.Stated;
 import dev.koi.config.keys.ClusterKey;
 import dev.koi.core.name.NodeName;
+import dev.koi.node.journal.DamagedJournal;
+import dev.koi.node.journal.JournalFolder;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Reread;
+import dev.koi.node.real.RealLedger;
 import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -21,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the configuration's files and the key file that they name; at start, and again when told to. */
 final class Reader {
@@ -76,9 +81,18 @@ final class Reader {
     } catch (IOException e) {
       nameless = e.getMessage() + ": write node.name, or use -n";
     }
-    Loaded loaded = starting ? Loader.loadAtStart(files, otherwise) : Loader.load(files, otherwise);
+    Loaded loaded = load(starting, otherwise);
     if (starting && !files.isEmpty() && files.stream().allMatch(Files::notExists)) {
       return notSetUp(loaded);
+    }
+    try {
+      NodeName earlier = options.name() == null ? earlierName(loaded) : null;
+      if (earlier != null && !earlier.equals(otherwise)) {
+        otherwise = earlier;
+        loaded = load(starting, earlier);
+      }
+    } catch (IOException e) {
+      return new Reread.Mistakes(List.of("node.state_dir: " + Words.of(e)));
     }
     List<String> lines = loaded.problems().stream().map(Problem::toString).toList();
     Configuration configuration = loaded.configuration();
@@ -117,6 +131,30 @@ final class Reader {
       return restriction.apply(new Reread.Fresh(configuration, stated, name, keys, warnings));
     } catch (IOException e) {
       return new Reread.Mistakes(append(lines, "cluster.keyfile: " + Words.of(e)));
+    }
+  }
+
+  private Loaded load(boolean starting, @Nullable NodeName otherwise) {
+    return starting ? Loader.loadAtStart(files, otherwise) : Loader.load(files, otherwise);
+  }
+
+  /** The name under which this node has run; null if it has not, or if node.name is written. */
+  private @Nullable NodeName earlierName(Loaded loaded) throws IOException {
+    // The files may be wrong only for a node with the host's new name.
+    Configuration configuration =
+        loaded.configuration() == null ? load(true, null).configuration() : loaded.configuration();
+    if (configuration == null || configuration.node().name() != null) {
+      return null;
+    }
+    NodeName kept = KeptName.read(configuration.node());
+    if (kept != null || !configuration.cluster().hasStore() || !configuration.node().elector()) {
+      return kept;
+    }
+    try { // Up to 0.4.0, only the store had the name.
+      var identity = JournalFolder.identityIn(Path.of(configuration.node().stateDir(), RealLedger.FOLDER));
+      return identity == null ? null : identity.member().name();
+    } catch (DamagedJournal | IOException _) {
+      return null; // Opening the store reports this with its remedy, and refuses a wrong name.
     }
   }
 
