@@ -6,12 +6,16 @@ protocols=$(birdc -r show protocols all 2>&1) || { echo "$protocols" && exit 1; 
 # Both fail without a BFD protocol, and the second also in BIRD 2.0.
 bfd=$(birdc -r show bfd sessions 2>&1; birdc -r show bfd sessions all 2>&1)
 
-sessions=$(printf '%s\n' "$bfd" "$protocols" | awk '
+# BIRD lets the kernel choose the source port of BFD.
+ports=$(</proc/sys/net/ipv4/ip_local_port_range)
+
+sessions=$(printf '%s\n' "$bfd" "$protocols" | awk -v ports="$ports" '
   function host(address) { sub(/%.*/, "", address); return address }
   function flush() {
     if (name != "") {
       printf "session %s %s %s %d %d %s\n", name, state, (families == "" ? "-" : families),
         detection[neighbour] * 1000 + 0.5, hold * 1000, (restarts && retains ? "graceful" : "-")
+      if (neighbour in unanswered) print "unanswered", name, ports + 0
     }
     name = families = neighbour = side = ""; state = "down"; hold = restarts = retains = 0
   }
@@ -19,6 +23,7 @@ sessions=$(printf '%s\n' "$bfd" "$protocols" | awk '
   # The router waits for our interval times our multiplier. BIRD 2.0 shows only how long this node waits,
   # which is the same if both have the same settings.
   /^[0-9a-f.:]+ +[^ ]+ +Up / { interval[$1] = $(NF - 1); detection[$1] = $NF; next }
+  /^[0-9a-f.:]+ +[^ ]+ +(Down|Init) / { unanswered[$1] = 1; next }
   /^  Address:/ { peer = $2 }
   /^  (Local|Remote) parameters:/ { parameters = $1 }
   /^    Multiplier:/ && parameters == "Local" { detection[peer] = interval[peer] * $2 }

@@ -4,6 +4,7 @@
 #   unreachable|silent CAUSE               the daemon could not be asked, or did not answer in time
 #   session NAME up|down FAMILIES BFD HOLD graceful|-
 #   exported ADDRESS/LENGTH NAME           the daemon has sent the route on that session
+#   unanswered NAME PORT                   its BFD is on but not up, and uses source ports from PORT upward
 #
 # BFD and HOLD are the milliseconds after which the router gives a silent node up, or 0 for never.
 # The exit code has bit 1 if clients could not reach an address on this node, and bit 4 if the addresses and
@@ -75,6 +76,7 @@ function judge_sessions(   i, name) {
     if (graceful[name]) restarting = append(restarting, name)
     if (bfd[name] == 0) {
       without_bfd = append(without_bfd, name)
+      if (name in low_port) has_low_port = 1
       if (hold[name] == 0 || hold[name] > lease_wait) needs_bfd = 1
     } else if (lease_wait > 0 && bfd[name] > lease_wait) {
       slow = append(slow, name " (" bfd[name] " ms)")
@@ -109,7 +111,9 @@ function report() {
   if (without_bfd != "") {
     finding(needs_bfd ? "PROBLEM" : "NOTICE", "BGP_BFD_MISSING", "BFD is not up for " without_bfd \
       ", so the router keeps the route of a dead master for BGP's hold time",
-      "turn BFD on for this session, here and on the router; see " show_bfd)
+      has_low_port ? "turn BFD on at the router. If it is on, it may drop source ports below 49152: set " \
+        "the sysctl net.ipv4.ip_local_port_range to \"49152 65535\" here, and restart BIRD" : \
+        "turn BFD on for this session, here and on the router; see " show_bfd)
   }
   if (slow != "") {
     problem("BGP_BFD_SLOW", "BFD takes longer than the lease wait of " lease_wait " ms for " slow,
@@ -134,6 +138,7 @@ BEGIN {
 }
 
 $1 == "address" { addresses[++address_count] = $2; held[$2] = $3 == "held"; holds += held[$2] }
+$1 == "unanswered" && $3 < 49152 { low_port[$2] = 1 } # RFC 5881, section 4
 $1 == "exported" { exported[$2, $3] = 1 }
 $1 == "unreachable" || $1 == "silent" { unreachable = $1; cause = substr($0, length($1) + 2) }
 $1 == "session" {

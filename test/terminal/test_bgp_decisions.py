@@ -59,3 +59,9 @@ class FindingsTest(unittest.TestCase):
                 lines = re.findall(r"KOI_(PROBLEM|NOTICE) \[BGP_(\w+)", done.stdout)
                 found = " ".join(name if kind == "PROBLEM" else name.lower() for kind, name in lines)
                 self.assertEqual((expected, code), (found, done.returncode), done.stderr)
+
+    def test_source_ports_are_named_only_if_they_are_too_low_for_bfd_that_is_on(self):
+        for fact, named in (("unanswered one 32768", True), ("unanswered one 49152", False), ("", False)):
+            facts = f"{ABSENT}\nsession one up ipv4 0 9000 -\n{fact}"
+            said = subprocess.check_output(["awk", "-f", FINDINGS], input=facts, text=True)
+            self.assertEqual(named, "ip_local_port_range" in said, said)
