@@ -10,6 +10,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/un.h>
 #include <time.h>
 #include <unistd.h>
@@ -17,6 +18,14 @@
 #include "trees.h"
 
 enum { MAX_DEPTH = 16, POLL_MILLIS = 20, HANG_MILLIS = 500, SETTLE_MILLIS = 200, MAX_SLOW_ROUNDS = 3 };
+
+/* Docker's usual packages, and Ubuntu's snap. Both listen on the same socket. */
+enum { PACKAGE, SNAP, INSTALLATIONS };
+static const struct { const char *pid_file, *settings, *data_root; } PATHS[INSTALLATIONS] = {
+    {"/run/docker.pid", "/etc/docker/daemon.json", "/var/lib/docker"},
+    {"/run/snap.docker/docker.pid", "/var/snap/docker/current/config/daemon.json",
+        "/var/snap/docker/common/var-lib-docker"},
+};
 
 static bool join(char path[static PATH_MAX], const char *folder, const char *name) {
   return snprintf(path, PATH_MAX, "%s/%s", folder, name) < PATH_MAX;
@@ -44,18 +53,18 @@ static void copy_value(const char *json, const char *key, char *value, size_t si
 }
 
 /* dockerd's pid; 0 if it does not run. */
-static pid_t find_daemon(void) {
+static pid_t find_daemon(int installation) {
   char text[32];
   struct process p;
-  read_text("/run/docker.pid", text, sizeof text);
+  read_text(PATHS[installation].pid_file, text, sizeof text);
   pid_t pid = (pid_t) strtol(text, NULL, 10);
   return pid > 0 && read_process(pid, &p) == 1 && p.lives && strcmp(p.name, "dockerd") == 0 ? pid : 0;
 }
 
 /* Copies the value of an option of the running dockerd, if it has that. */
-static void copy_option(const char *option, char value[static PATH_MAX]) {
+static void copy_option(pid_t daemon, const char *option, char value[static PATH_MAX]) {
   char path[32], line[4096];
-  snprintf(path, sizeof path, "/proc/%d/cmdline", (int) find_daemon());
+  snprintf(path, sizeof path, "/proc/%d/cmdline", (int) daemon);
   size_t length = read_text(path, line, sizeof line), skip = strlen(option) + 1;
   for (const char *word = line; word + skip < line + length; word += strlen(word) + 1) {
     /* after `=`, or the next word */
@@ -63,15 +72,31 @@ static void copy_option(const char *option, char value[static PATH_MAX]) {
   }
 }
 
-static void find_data_root(char root[static PATH_MAX]) {
-  char file[PATH_MAX] = "/etc/docker/daemon.json";
-  copy_option("--config-file", file);
+/* With 0 for the daemon, it is what the files alone say. */
+static void find_data_root(int installation, pid_t daemon, char root[static PATH_MAX]) {
+  char file[PATH_MAX];
+  strcpy(file, PATHS[installation].settings);
+  copy_option(daemon, "--config-file", file);
   char *settings = read_file("", file);
-  strcpy(root, "/var/lib/docker");
+  strcpy(root, PATHS[installation].data_root);
   copy_value(settings, "\"data-root\"", root, PATH_MAX);
   free(settings);
-  copy_option("--data-root", root);
+  copy_option(daemon, "--data-root", root);
 }
+
+bool has_moved_data_root(char expected[static PATH_MAX]) {
+  for (int installation = 0; installation < INSTALLATIONS; installation++) {
+    char actual[PATH_MAX];
+    struct stat one, other;
+    find_data_root(installation, find_daemon(installation), actual);
+    find_data_root(installation, 0, expected);
+    if (stat(actual, &one) != 0) continue;
+    if (stat(expected, &other) != 0 || one.st_dev != other.st_dev || one.st_ino != other.st_ino) return true;
+  }
+  return false;
+}
+
+bool is_docker_running(void) { return find_daemon(PACKAGE) != 0 || find_daemon(SNAP) != 0; }
 
 /* Returns whether it or one below it has a process. */
 static bool visit_cgroup(const char *cgroup, bool kills, int depth) {
@@ -144,17 +169,24 @@ static void add_containers(const char *root, const char *name, struct containers
   closedir(folder);
 }
 
-static struct containers visit_containers(const char *name, bool kills) {
+static void add_installation(int installation, const char *name, struct containers *all) {
   char root[PATH_MAX], path[PATH_MAX];
-  struct containers all = {0};
-  find_data_root(root);
-  add_containers(root, name, &all);
+  find_data_root(installation, find_daemon(installation), root);
+  add_containers(root, name, all);
   DIR *folder = opendir(root); /* With userns-remap, the data is in a folder named UID.GID. */
   for (const struct dirent *entry; folder != NULL && (entry = readdir(folder)) != NULL;) {
     bool is_remapped = entry->d_name[0] != '.' && entry->d_name[strspn(entry->d_name, "0123456789.")] == 0;
-    if (is_remapped && join(path, root, entry->d_name)) add_containers(path, name, &all);
+    if (is_remapped && join(path, root, entry->d_name)) add_containers(path, name, all);
   }
   if (folder != NULL) closedir(folder);
+}
+
+static struct containers visit_containers(const char *name, bool kills) {
+  struct containers all = {0};
+  /* While only one daemon runs, the other's folder may be left from a former installation. */
+  for (int each = 0; each < INSTALLATIONS; each++) {
+    if (kills || find_daemon(each) != 0 || !is_docker_running()) add_installation(each, name, &all);
+  }
   if (all.count > 0) search_cgroups(cgroup_hierarchy(), &all, kills, 0);
   return all;
 }
@@ -177,7 +209,7 @@ static void ask_docker(const char *request, const char *name) {
   uint64_t complain_at = read_clock(CLOCK_MONOTONIC) + HANG_MILLIS * MILLI;
   int connection = must(socket(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0), "make a socket");
   struct pollfd answer = {-1, POLLIN, 0};
-  while (find_daemon() != 0) {
+  while (is_docker_running()) {
     if (answer.fd < 0 && connect(connection, (const struct sockaddr *) &address, sizeof address) == 0) {
       answer.fd = connection;
       if (send(connection, request, strlen(request), MSG_NOSIGNAL) < 0) break;

@@ -23,7 +23,11 @@ static bool check_containers(const char *name, bool expected) {
         " or the Compose file\n", each->name);
   }
   free(all.items);
-  if (expected && !runs) {
+  if (expected && !runs && !is_docker_running()) {
+    printf("KOI_PROBLEM [DOCKER_CONTAINER_MISSING] The unit is active, but koi finds no Docker daemon, so it"
+        " can neither see nor kill the containers of %s\n", name);
+    printf("KOI_ADVICE Run Docker there as root, from a package or the snap, with its default pid file\n");
+  } else if (expected && !runs) {
     printf("KOI_PROBLEM [DOCKER_CONTAINER_MISSING] The unit is active, but no container or Compose project"
         " named %s runs\n", name);
     printf("KOI_ADVICE Compare the service's leftover with `docker ps --all` on that node\n");
@@ -53,7 +57,12 @@ int control_unit_with_containers(const struct request *r) {
   const char *given = getenv("KOI_DOCKER");
   if (given == NULL || strcmp(r->verb, "start") == 0) return code;
   bool stops = strcmp(r->verb, "stop") == 0, monitors = strcmp(r->verb, "monitor") == 0;
-  char names[16384], *rest = NULL;
+  char names[16384], root[PATH_MAX], *rest = NULL;
+  if (!stops && has_moved_data_root(root)) {
+    printf("KOI_NOTICE [DOCKER_DATA_MOVED] Only the command line of dockerd names its data folder, so koi"
+        " could not find the containers after a crash of dockerd\n");
+    printf("KOI_ADVICE Bind-mount that folder on %s\n", root);
+  }
   snprintf(names, sizeof names, "%s", given);
   for (const char *name = strtok_r(names, " ", &rest); name != NULL; name = strtok_r(NULL, " ", &rest)) {
     if (stops) {

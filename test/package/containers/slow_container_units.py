@@ -124,6 +124,34 @@ class UnitsTest(EngineCase):
         standby.run("docker update --restart=no stray")
         self.site.await_ok()
 
+    def test_a_daemon_with_the_paths_of_the_snap_is_found_and_any_other_is_named(self):
+        root, guard = "/var/snap/docker/common/var-lib-docker", f"{ROOT}/build/koi-guard"
+        drop_in = "/run/systemd/system/docker.service.d/paths.conf"
+        restart = "systemctl daemon-reload && systemctl reset-failed && systemctl restart docker"
+        self.addCleanup(self.a.run, f"rm {drop_in} && {restart}")
+        self.a.run(f"mkdir -p /run/snap.docker {root} && mount -t tmpfs none {root}")
+
+        def run_docker(data, pid_file="/run/snap.docker/docker.pid"):
+            command = f"dockerd -H fd:// --exec-root=/run/snap.docker --data-root={data} --pidfile={pid_file}"
+            write(self.a, drop_in, f"[Service]\nExecStart=\nExecStart={command}\n")
+            self.a.run(restart)
+
+        def status():
+            check = f"KOI_DOCKER=web {guard} service monitor 10000 root - systemd docker.service master"
+            return self.a.attempt(check).stdout
+
+        run_docker(root)
+        self.a.run(f"docker run -d --name web --restart=always {IMAGE} sleep 600")
+        self.assertIn("policy is always", self.a.attempt(f"{guard} service restart-policies web").stdout)
+        self.assertNotRegex(status(), "MISSING|MOVED")
+        self.a.run(f"{guard} remove docker/web")
+        self.assertEqual("", self.a.run("docker ps -q"))
+        self.a.run("docker rm web")
+        run_docker(f"{root}/moved")
+        self.assertIn(f"Bind-mount that folder on {root}\n", status())
+        run_docker(root, "/run/other.pid")
+        self.assertIn("koi finds no Docker daemon", status())
+
     def test_a_quadlet_has_one_master_also_if_podman_hangs_during_its_start(self):
         self.assertNotIn("two masters", self.apply("quadlet"))
         self.cut_cable()
