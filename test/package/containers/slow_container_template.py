@@ -189,6 +189,34 @@ class TemplateTest(EngineCase):
         self.site.await_ok()
         eventually(lambda: master.run("podman ps -aq --filter name=koi-") == "", "the container is removed")
 
+    def test_lost_firewall_rules_are_restored_or_the_group_moves(self):
+        def await_answer(machine):
+            get = f"curl -sm 2 192.0.2.{ord(machine.name) - 96}"
+            eventually(lambda: self.site.registry.attempt(get).stdout == "1\n", "the port answers")
+
+        driver = "/etc/containers/containers.conf.d/driver.conf"
+        write(self.machines["c"], driver, '[network]\nfirewall_driver = "iptables"\n')
+        self.addCleanup(self.machines["c"].run, f"rm {driver}")
+        self.site.apply(definition("publish 80:8080  publish 81:9  publish 5300-5301:53-54/udp"))
+        for name in "cb":
+            self.a.run(f"koi move default {name}")
+            master = self.machines[name]
+            process = master.run("pidof conmon")
+            for _ in range(2):
+                master.run("systemctl restart nftables")
+                await_answer(master)
+            self.site.await_ok()
+            self.assertEqual(process, master.run("pidof conmon"))
+        self.assertIn("the firewall rules for the published ports", master.run("journalctl -u koinode"))
+
+        refusing = '#!/bin/sh\n[ "$1" = network ] || exec /usr/bin/podman "$@"\necho Error: broken; exit 1\n'
+        write(master, "/usr/local/bin/podman", refusing)
+        self.addCleanup(master.run, "rm /usr/local/bin/podman")
+        master.run("chmod +x /usr/local/bin/podman && systemctl restart nftables")
+        await_answer(self.machines[self.site.await_writer(but=master.name)])
+        self.assertIn("published ports: broken", " ".join(self.a.attempt("koi failures").stdout.split()))
+        self.site.await_ok()
+
     def test_a_start_that_hangs_cannot_finish_after_the_failover(self):
         self.site.apply(definition("publish 80:8080"))
         self.site.await_ok()
