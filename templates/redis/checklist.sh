@@ -11,7 +11,8 @@ declare -rA REQUIRED_SETTINGS=(
 
 # Every `status` runs the first list. The second needs connections of its own, so it runs less often.
 readonly CHECKS=(restore_settings restore_master_login check_foreign_replicas check_rejected_writes)
-readonly PERIODIC_CHECKS=(restore_accounts check_unsaved_changes check_truncation) PERIOD_SECONDS=10
+readonly PERIODIC_CHECKS=(restore_accounts check_unsaved_changes check_pending_settings check_truncation)
+readonly PERIOD_SECONDS=10
 
 # koi changes these settings as it works, or they are other names of a setting or of a password.
 readonly UNCOMPARED_SETTINGS="^(port|bind|replicaof|replica-priority|min-replicas-.*|requirepass|\
@@ -141,6 +142,13 @@ check_unsaved_changes() {
   [[ -z $names ]] || notice REDIS_SETTINGS_UNSAVED \
     "Settings were changed only in this server's memory, and a failover or restart loses that: $names." \
     "To keep it, put them into the service's settings. $undo"
+}
+
+# No `reload` runs for a local service, or for a server that is still starting.
+check_pending_settings() {
+  local names
+  names=$(changed_settings)
+  [[ -z $names ]] || echo "KOI_RESTART_PENDING ${names//$'\n'/, }"
 }
 
 # has_newline_at FILE SIZE: whether the last of so many bytes is the one that ends each command.

@@ -5,6 +5,8 @@
 . ./certificates.sh
 # shellcheck source-path=SCRIPTDIR
 . ./checklist.sh
+# shellcheck source-path=SCRIPTDIR
+. ./copies.sh
 
 readonly SETTINGS="${!REQUIRED_SETTINGS[*]} masteruser masterauth replica-priority port bind \
 repl-ping-replica-period tls-port tls-cert-file tls-ca-cert-file"
@@ -101,7 +103,7 @@ status_without_answer() {
     exit_with_role
   fi
   if [[ -z $answer && $state != master ]] && is_working; then
-    problem REDIS_UNRESPONSIVE \
+    report_repeated_copy || problem REDIS_UNRESPONSIVE \
       "The server is working but does not answer, as when it loads a very large key." \
       "Wait; see $REDIS_DATA/server.log."
     exit 93
@@ -349,7 +351,7 @@ status() {
     check_standby
     check_readiness
   fi
-  [[ ${info[loading]} == 0 ]] ||
+  report_repeated_copy || [[ ${info[loading]} == 0 ]] ||
     critical REDIS_LOADING "The server is loading its data, and clients get the error LOADING." \
       "Wait until it has loaded."
   check_certificates

@@ -88,7 +88,7 @@ report_progress() {
   fi
   [[ -n $text && $text != "$progress_text" ]] || return 0
   progress_text=$text progress_at=$SECONDS
-  echo "KOI_PROGRESS $text"
+  [[ -e koi.repeated && $KOI_ACTION == follow ]] || echo "KOI_PROGRESS $text"
 }
 
 # `demote` closes the port.
@@ -199,6 +199,31 @@ service_settings() {
   [[ -z ${KOI_SETTINGS-} ]] || printf %s "$KOI_SETTINGS" | grep -viE "^($MANAGED_SETTINGS)=" | sed 's/=/ /'
 }
 
+# A function for awk. Some settings have two names.
+readonly CANONICAL_NAME='function canonical(name) {
+  name = tolower(name); sub(/slave/, "replica", name); sub(/ziplist/, "listpack", name)
+  return name == "lua-time-limit" ? "busy-reply-threshold" : name
+}'
+
+# Prints the names of the service's settings that were added, changed or removed since koi.conf was written.
+changed_settings() {
+  WANTED=$(service_settings) awk "$CANONICAL_NAME"'
+    BEGIN { for (n = split(ENVIRON["WANTED"], lines, "\n"); n > 0; n--) count[lines[n]]++ }
+    $1 == "port" { exit }
+    own { count[$0]-- }
+    $0 == "include koi-extra.conf" { own = 1 }
+    END {
+      for (line in count) if (count[line] && split(line, words)) names[canonical(words[1])]
+      for (name in names) print name
+    }' koi.conf
+}
+
+readonly DEFAULT_SETTINGS='repl-backlog-size 64mb
+repl-diskless-sync-delay 0
+repl-ping-replica-period 3
+repl-timeout 15
+save ""'
+
 write_config() {
   local text own newline=$'\n'
   own=$(service_settings)
@@ -208,11 +233,7 @@ write_config() {
     ln -sfn "${REDIS_CONFIG:-/dev/null}" koi-extra.conf || exit 1
   read -r -d '' text <<END
 # Written at every start. Your own settings belong in the file that REDIS_CONFIG names in service.conf.
-repl-backlog-size 64mb
-repl-diskless-sync-delay 0
-repl-ping-replica-period 3
-repl-timeout 15
-save ""
+$DEFAULT_SETTINGS
 include koi-extra.conf${own:+$newline$own}
 port $REDIS_PORT
 bind $REDIS_BIND

@@ -2,6 +2,8 @@
 
 import contextlib
 import itertools
+import re
+import shlex
 import shutil
 import threading
 
@@ -113,6 +115,43 @@ class RedisDefinitionTest(DefinitionCase):
         self.assertEqual(set(), self.restarted(runs))
         self.set_keys("settings.maxmemory=60000000")
         self.assertEqual({"60000000"}, set(self.info("maxmemory").values()))
+        self.change("config", "rollback")
+        self.assertEqual({str(self.memory)}, set(self.info("maxmemory").values()))
+        self.assertEqual(set(), self.restarted(runs))
+        self.assertIn("only when it starts", self.change("reload", "redis", code=1)["message"])
+        self.set_keys("settings.tcp-backlog=100")
+        self.assertEqual(set(self.names), self.restarted(runs))
+
+    def test_advice_ends_the_repeated_copies_of_all_standbys_without_a_restart(self):
+        limit = "client-output-buffer-limit"
+        self.set_keys("settings.repl-backlog-size=16kb", f"settings.{limit}=replica 200kb 0 0")
+        runs, master = self.info("run_id"), self.site[self.primary]
+        for standby in self.site.others(self.primary):
+            client = self.enterContext(self.client(ADDRESSES[standby.name], "koi"))
+            client.call("CONFIG", "SET", "key-load-delay", 3_000_000 // (len(self.confirmed) + 30))
+            client.call("CONFIG", "SET", "loading-process-events-interval-bytes", 1024)
+            self.addCleanup(client.call, "CONFIG", "SET", "key-load-delay", 0)
+        stopping = threading.Event()
+
+        def flood():
+            with self.client() as client:
+                while not stopping.wait(0.2):
+                    client.call("SET", f"large{next(self.numbers) % 10}", "x" * 300_000)
+
+        def status():
+            return " ".join(master.koi("status").stdout.split())
+
+        writer = threading.Thread(target=flood)
+        writer.start()
+        self.addCleanup(writer.join)
+        self.addCleanup(stopping.set)
+        self.eventually(lambda: "REDIS_COPY_REPEATED" in status(), "the repetition is named")
+        print(master.koi("status").stdout)
+        self.change(*shlex.split(re.findall("`koi (service set .*?)`", status())[0]))
+        self.assertEqual((self.primary, set()), (self.settle(), self.restarted(runs)))
+        for name in self.names:
+            with self.client(ADDRESSES[name], "koi") as client:
+                self.assertNotIn("204800", client.call("CONFIG", "GET", limit)[1])
 
     def test_replica_is_copied_again_and_its_former_data_is_pruned(self):
         standby = self.site.others(self.primary)[0]

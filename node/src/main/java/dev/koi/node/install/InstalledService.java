@@ -12,11 +12,13 @@ import dev.koi.services.ServiceConf;
 import dev.koi.services.ServiceMarker;
 import dev.koi.services.TemplateStamp;
 import dev.koi.services.definition.RenderedService;
+import dev.koi.services.template.TemplateCatalog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -65,9 +67,22 @@ record InstalledService(
           ? null
           : systemd.unit() + " has no ExecReload=";
     }
-    return Files.isExecutable(path.resolve(RenderedService.RELOAD))
-        ? null
-        : "it has no script `reload`";
+    if (TemplateCatalog.reloadedSettings(template()) != null) {
+      return "it reads its files only when it starts";
+    }
+    return hasReloadScript() ? null : "it has no script `reload`";
+  }
+
+  private boolean hasReloadScript() {
+    return Files.isExecutable(path.resolve(RenderedService.RELOAD));
+  }
+
+  /** Whether a reload puts these settings into force, although it would read no changed file. */
+  boolean reloadsSettings(Set<String> names) {
+    Pattern reloaded = TemplateCatalog.reloadedSettings(template());
+    return reloaded != null
+        && hasReloadScript()
+        && names.stream().allMatch(reloaded.asMatchPredicate());
   }
 
   /** Whether a reload that succeeds shows that changed files are in force. */

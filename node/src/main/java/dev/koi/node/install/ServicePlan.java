@@ -248,7 +248,9 @@ record ServicePlan(
             || (before.replication() == null) != (after.replication() == null);
     // A ranking check starts nothing, so its next run is all that new files need.
     boolean checksOnly = !restart && before.ranksOnly() && after.ranksOnly();
-    boolean data = !variables.isEmpty() || !before.settings().equals(after.settings());
+    Set<String> settings = differingKeys(before.settings(), after.settings());
+    boolean data = !variables.isEmpty() || !settings.isEmpty();
+    boolean reloads = installed.reloadsSettings(settings);
     Set<String> names = new TreeSet<>(marker.files().keySet());
     names.addAll(wanted.files().keySet());
     names.remove(ServiceConf.FILE_NAME);
@@ -257,6 +259,7 @@ record ServicePlan(
       String hash = ServiceFile.hashAt(installed.path().resolve(name));
       if (!hash.equals(file == null ? "" : file.hash())) {
         data = true;
+        reloads = false;
         restart |=
             (file != null && file.isCode(name)) || !(hash.isEmpty() || hash.startsWith("data"));
       }
@@ -264,7 +267,7 @@ record ServicePlan(
     if (checksOnly && data) {
       return ServiceChange.Kind.UPDATE;
     }
-    if (restart || (data && !installed.appliesFilesByReload(node))) {
+    if (restart || (data && !reloads && !installed.appliesFilesByReload(node))) {
       return ServiceChange.Kind.RESTART;
     }
     boolean same =

@@ -16,6 +16,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -123,6 +124,23 @@ public final class TemplateCatalog {
             .filter(entry -> "true".equals(value(entry.children(), "reload")))
             .map(entry -> required(entry.children(), "variable"))
             .toList();
+  }
+
+  /**
+   * The names of the settings that the script {@code reload} of this template puts into force, if
+   * it does nothing else; otherwise null.
+   */
+  public static @Nullable Pattern reloadedSettings(String name) {
+    if (!has(name)) {
+      return null;
+    }
+    String path = Objects.requireNonNullElse(value(manifest(name), "from"), name) + "/reloaded";
+    if (!exists(path)) {
+      return null;
+    }
+    List<String> patterns = words(resource(List.of(path)).replaceAll("#.*", ""));
+    return Pattern.compile(
+        String.join("|", patterns).replace("*", "[a-z0-9-]*"), Pattern.CASE_INSENSITIVE);
   }
 
   /** The variables of the parameters that the definition pins, by the parameters' names. */
