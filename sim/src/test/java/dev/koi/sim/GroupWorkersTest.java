@@ -137,6 +137,12 @@ class GroupWorkersTest {
     sections.remove(WEB);
     reconfigure();
     assertThat(answer(Request.of(Command.FAILOVERS))).contains("\"groupRemoved\":true");
+
+    sections.put(WEB, section("/srv/web", Profile.NORMAL));
+    reconfigure();
+    order(Request.ofGroup(Command.ELECT, "web", null));
+    assertThat(masters(WEB)).hasSize(1);
+    assertThat(answer(Request.of(Command.FAILOVERS))).contains("\"groupRemoved\":true");
   }
 
   @Test

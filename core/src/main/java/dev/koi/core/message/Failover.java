@@ -40,6 +40,9 @@ public record Failover(
   /** With the limits on texts, an entry fits into one message. */
   public static final int MOST_STEPS = 32;
 
+  /** It is a step, so that earlier releases keep it and pass it on. */
+  private static final String REMOVAL = "removal";
+
   public Failover {
     List<Step> kept = new ArrayList<>(steps);
     if (kept.size() > MOST_STEPS) {
@@ -84,6 +87,38 @@ public record Failover(
     return suspension != 0;
   }
 
+  /** The same, ended by the removal of its group. */
+  public Failover removedAt(Instant date) {
+    Duration after = Duration.ofMillis(Math.max(0, Duration.between(began, date).toMillis()));
+    List<Step> all = new ArrayList<>(steps);
+    all.add(new Step(REMOVAL, null, null, after, Duration.ZERO, false, null));
+    return new Failover(
+        group,
+        ended,
+        from,
+        began,
+        cause,
+        planned,
+        why,
+        by,
+        reason,
+        null,
+        all,
+        evidence + 1,
+        startUnobserved);
+  }
+
+  /** How long after its beginning the group was removed; null unless that has ended it. */
+  public @Nullable Duration removedAfter() {
+    return end == null && !steps.isEmpty() && steps.getLast().name().equals(REMOVAL)
+        ? steps.getLast().start()
+        : null;
+  }
+
+  private boolean endsWithin(Duration time) {
+    return end != null && end.outage().compareTo(time) < 0;
+  }
+
   /** The new master, and for how long there was none. */
   public record End(String to, Epoch epoch, Duration outage) {}
 
@@ -111,6 +146,14 @@ public record Failover(
    * promotion takes a later one for the end, so the earlier end is right.
    */
   public boolean isBetterThan(Failover other) {
+    Duration removed = removedAfter();
+    Duration otherRemoved = other.removedAfter();
+    if (removed != null && otherRemoved == null) {
+      return !other.endsWithin(removed);
+    }
+    if (removed == null && otherRemoved != null) {
+      return endsWithin(otherRemoved);
+    }
     End its = other.end;
     if (end == null || its == null) {
       return end != null || (its == null && evidence > other.evidence);

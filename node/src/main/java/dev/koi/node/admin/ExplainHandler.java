@@ -1,6 +1,8 @@
 package dev.koi.node.admin;
 
+import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.elector.Situation;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.FailoverRecorder;
 import dev.koi.node.port.Clock;
@@ -14,6 +16,7 @@ import dev.koi.node.status.WhyBuilder;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import java.time.Duration;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +30,8 @@ public final class ExplainHandler implements RequestHandler {
   private final PairProblems pair;
   private final StatusBuilder status;
   private final BooleanSupplier rollingOut;
+  private final Clock clock;
+  private @Nullable Moment removalsDue;
 
   public ExplainHandler(
       ClusterView cluster,
@@ -36,6 +41,7 @@ public final class ExplainHandler implements RequestHandler {
       StatusBuilder status,
       BooleanSupplier rollingOut) {
     this.cluster = cluster;
+    this.clock = clock;
     this.recorder = recorder;
     this.status = status;
     this.rollingOut = rollingOut;
@@ -87,6 +93,16 @@ public final class ExplainHandler implements RequestHandler {
   @Override
   public void step(Moment now) {
     recorder.step(now, group -> !cluster.agreed().spec().isDeclared(group));
+    if (removalsDue == null || !now.isBefore(removalsDue)) {
+      removalsDue = now.plus(Duration.ofSeconds(1));
+      recorder.endOutages(this::isRemoved, clock.wall(), now);
+    }
+  }
+
+  /** A group without any entry may only be unknown to this node so far. */
+  private boolean isRemoved(GroupName group) {
+    ClusterSpec spec = cluster.agreed().spec();
+    return cluster.leader() != null && spec.groups().containsKey(group) && !spec.isDeclared(group);
   }
 
   @Override

@@ -166,6 +166,28 @@ public final class FailoverRecorder {
     return history;
   }
 
+  /** Without the events of the last seconds, so that it does no work during a failover. */
+  public FailoverHistory assembled() {
+    return history;
+  }
+
+  /** Ends the outages of removed groups, which would go on if such a group were added again. */
+  public void endOutages(Predicate<GroupName> isRemoved, Instant date, Moment now) {
+    List<Failover> ended =
+        history.entries().stream()
+            .filter(
+                entry ->
+                    entry.end() == null
+                        && entry.removedAfter() == null
+                        && isRemoved.test(entry.group()))
+            .map(entry -> entry.removedAt(date))
+            .toList();
+    if (!ended.isEmpty()) {
+      keep(ended);
+      postpone(now);
+    }
+  }
+
   /** Why the epoch was granted to its holder; null if that is not on record. */
   public @Nullable String grantOf(GroupName group, Epoch epoch) {
     return FailoverAssembly.grantOf(

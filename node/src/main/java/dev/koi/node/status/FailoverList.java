@@ -1,6 +1,7 @@
 package dev.koi.node.status;
 
 import dev.koi.core.message.Failover;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.status.Groups;
 import dev.koi.node.events.FailoverRecorder;
 import dev.koi.wire.api.ExplainRequest;
@@ -8,6 +9,7 @@ import dev.koi.wire.api.FailoversView;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.util.List;
+import java.util.SortedSet;
 
 /** Answers {@code koi failovers} from this node's history. */
 public record FailoverList(ClusterView cluster, FailoverRecorder recorder) {
@@ -65,7 +67,18 @@ public record FailoverList(ClusterView cluster, FailoverRecorder recorder) {
         failover.reason(),
         failover.steps().stream().map(FailoverList::view).toList(),
         failover.startUnobserved(),
-        end == null && !Groups.inUse(cluster.agreed(), cluster.heard()).contains(failover.group()));
+        end == null && (failover.removedAfter() != null || isUnused(failover.group())));
+  }
+
+  /** Beside named groups, default ends when it has no services, but some nodes still report it. */
+  private boolean isUnused(GroupName group) {
+    SortedSet<GroupName> used = Groups.inUse(cluster.agreed(), cluster.heard());
+    return !used.contains(group)
+        || (group.equals(GroupName.DEFAULT)
+            && used.size() > 1
+            && cluster.heard().reporting(group).stream()
+                .map(peer -> peer.group(group))
+                .allMatch(report -> report == null || report.services().isEmpty()));
   }
 
   private static FailoversView.Step view(Failover.Step step) {
