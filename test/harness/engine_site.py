@@ -24,6 +24,7 @@ NODES = "abc"
 APPLICATION = r"""#!/bin/sh
 trap 'exit 0' TERM
 [ ! -e /broken ] || { echo "cannot load the module cart" >&2; exit 3; }
+[ ! -e /brief ] || { sleep 9; echo "the migration failed" >&2; exit 4; }
 httpd -p 8080 -h /www
 read -r run </proc/sys/kernel/random/uuid
 read -r node </log-name
@@ -36,6 +37,7 @@ PGPASSWORD=$(cat /run/secrets/database) psql "$DATABASE_URL" -Atc 'SELECT note F
 """
 
 # shop:1 and shop:2 work, shop:3 exits, shop:4 never passes its health check, and plain:1 has none.
+# shop:5 exits after 9 s.
 IMAGES = f"""set -e
 mkdir -p root/bin root/tmp root/www/cgi-bin
 cp /usr/bin/busybox /usr/lib/postgresql/*/bin/psql root/bin
@@ -52,7 +54,7 @@ build() {{
   podman push -q "{REGISTRY}/shop:$1"
 }}
 podman push -q {REGISTRY}/plain:1
-build 1 /www/index.html; build 2 /www/index.html; build 3 /broken; build 4 /sick
+build 1 /www/index.html; build 2 /www/index.html; build 3 /broken; build 4 /sick; build 5 /brief
 """
 
 # These machines have no cgroup controllers if their host mounts them as cgroup v1.
@@ -144,10 +146,10 @@ class EngineSite:
     def await_ok(self) -> None:
         self.machines["a"].run("koi status --wait 3m")
 
-    def apply(self, definition: str, refused: bool = False) -> str:
+    def apply(self, definition: str, refused: bool = False, options: str = "--settle 2s") -> str:
         """Returns what `koi apply` prints."""
         write(self.machines["a"], "/root/cluster.conf", definition)
-        done = self.machines["a"].attempt("koi apply cluster.conf --yes")
+        done = self.machines["a"].attempt(f"koi apply cluster.conf --yes {options}")
         assert done.returncode == int(refused), done.stdout
         return str(done.stdout)
 

@@ -250,3 +250,23 @@ class TemplateTest(EngineCase):
         self.site.await_writer()
         self.assertIn("kept-standalone", master.run("cat /proc/$(pidof conmon)/cgroup"))
         self.assertEqual("b c\nk", master.run("podman exec koi-default.kept sh -c 'echo $A; cat /key'"))
+
+
+class BadReleaseTest(EngineCase):
+    def test_an_image_that_crashes_late_is_taken_back_or_named_with_its_rollback(self) -> None:
+        def web(image: str) -> str:
+            return "group web {\n" + definition("status_interval 1s", image) + "}\n"
+
+        self.site.apply(web("shop:1"))
+        self.assertNotIn("ongoing", self.a.run("koi failovers"))
+        said = self.site.apply(web("shop:5"), refused=True, options="")
+        self.assertIn("watched on its master for 30 s", said)
+        self.assertIn("the migration failed", said)
+        self.site.await_writer()
+        self.site.await_ok()
+
+        self.site.apply(web("shop:5"), options="--settle 0")
+        self.await_status("times since revision 3", "koi config rollback 1")
+        self.a.run("koi config rollback 1")
+        self.site.await_writer()
+        self.site.await_ok()

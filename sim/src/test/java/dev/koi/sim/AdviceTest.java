@@ -228,6 +228,8 @@ class AdviceTest {
     String cli = "cli/src/test/java/dev/koi/cli/command/";
     Map<String, List<String>> byTest =
         Map.ofEntries(
+            Map.entry(
+                "test/package/containers/slow_container_template.py", List.of("config rollback")),
             Map.entry("test/cluster/lifecycle_case.py", List.of("init", "join", "join-token")),
             Map.entry(
                 "test/cluster/store/slow_recovery.py",

@@ -7,12 +7,14 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.koi.cli.render.FailoversText;
 import dev.koi.cli.render.Look;
+import dev.koi.core.problem.ProblemKind;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.FailoversView;
 import dev.koi.wire.api.FailoversView.Failover;
 import dev.koi.wire.api.FailoversView.Step;
 import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Verdict;
 import dev.koi.wire.api.WhyView;
 import java.time.Duration;
 import java.time.Instant;
@@ -184,6 +186,35 @@ class FailoverHistoryTest {
     cluster.settle();
     assertThat(why().why()).contains("a hears no leader");
     assertThat(why().blockers().getFirst().next()).contains("start koinode");
+  }
+
+  @Test
+  void repeatedFailuresOutlastTheLeaderAndEndWhenTheGroupIsQuiet() {
+    ScriptFaults onA = ScriptFaults.on(cluster, "a");
+    for (int round = 0; round < 3; round++) {
+      cluster.move("web", "a");
+      assertThat(cluster.status().verdict()).isEqualTo(Verdict.OK);
+      onA.failing = "web/s/status";
+      for (int look = 0; look < 60 && cluster.masters("web").contains("a"); look++) {
+        cluster.world.pass(Duration.ofMillis(250));
+      }
+      onA.failing = null;
+      cluster.settle();
+      cluster.order(Request.about(Command.RECOVER, "a"));
+      cluster.settle();
+    }
+    for (String leader : List.of("b", "c")) {
+      cluster.order(Request.about(Command.MEMBER_TRANSFER, leader));
+      cluster.settle();
+      assertThat(cluster.status().leader()).isEqualTo(leader);
+      assertThat(cluster.status().verdict()).isEqualTo(Verdict.DEGRADED);
+      assertThat(cluster.status().problems())
+          .filteredOn(problem -> !problem.notice())
+          .singleElement()
+          .matches(problem -> problem.is(ProblemKind.SERVICE_KEEPS_FAILING));
+    }
+    cluster.world.pass(Duration.ofSeconds(50));
+    assertThat(cluster.status().verdict()).isEqualTo(Verdict.OK);
   }
 
   private void start(String node) {

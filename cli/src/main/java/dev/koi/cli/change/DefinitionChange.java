@@ -41,6 +41,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.SortedSet;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
@@ -110,7 +111,7 @@ public final class DefinitionChange {
             .seal(wanted, log.currentRevision())
             .id()
             .equals(log.currentRevision().bundle())) {
-      report.difference(difference(log, wanted).lines());
+      report.difference(difference(current(log), wanted).lines());
       throw Refused.because(
           ("the file was made from revision %d, and the cluster has revision %d. If the difference"
                + " above is what you want, write `revision %2$d` in the file, or remove that line")
@@ -401,15 +402,33 @@ public final class DefinitionChange {
     return new RolloutFollower(client, report, options).follow(running.id(), true);
   }
 
-  private DefinitionDiff difference(DefinitionLog log, Definition wanted) throws Refused {
-    Definition current;
+  private Definition current(DefinitionLog log) throws Refused {
     try {
-      current = client.hidden(log.currentRevision());
+      return client.hidden(log.currentRevision());
     } catch (IOException e) {
       report.warn(e.getMessage() + "; all of the new one is shown as added");
-      current = Definition.EMPTY;
+      return Definition.EMPTY;
     }
+  }
+
+  private DefinitionDiff difference(Definition current, Definition wanted) throws Refused {
     return DefinitionDiff.between(current, client.cipher().hide(wanted));
+  }
+
+  /** Announces the watch of the new images; null if there is none. */
+  private RolloutOptions.@Nullable Watch watch(Definition current, Definition wanted)
+      throws Refused {
+    SortedSet<GroupName> groups = PinnedValues.groupsWithNewValue(wanted, current);
+    long millis = RolloutFlags.watchMillis(options);
+    if (groups.isEmpty() || millis == 0 || client.featureLevel() < FeatureLevel.WATCHED_ROLLOUTS) {
+      return null;
+    }
+    report.say(
+        "The new image of %s is watched on its master for %d s (--settle)."
+            .formatted(
+                String.join(", ", groups.stream().map(GroupName::text).toList()),
+                Math.ceilDiv(millis, 1000)));
+    return new RolloutOptions.Watch(List.copyOf(groups), millis);
   }
 
   private int propose(DefinitionLog log, Definition wanted, long origin, String prefix)
@@ -437,7 +456,9 @@ public final class DefinitionChange {
       report.say("Revision " + log.current() + " is this definition, and is being rolled out.");
       return new RolloutFollower(client, report, options).follow(running.id(), false);
     }
-    DefinitionDiff difference = same ? new DefinitionDiff(List.of(), "") : difference(log, wanted);
+    Definition current = same ? wanted : current(log);
+    DefinitionDiff difference =
+        same ? new DefinitionDiff(List.of(), "") : difference(current, wanted);
     report.difference(difference.lines());
     String summary =
         prefix
@@ -454,7 +475,8 @@ public final class DefinitionChange {
             null,
             summary,
             conversion,
-            rolloutOptions(),
+            // The image of a rollback has run before.
+            rolloutOptions().watching(origin < 0 ? watch(current, wanted) : null),
             consent());
     return send(request, bundle, wanted);
   }

@@ -25,7 +25,8 @@ public final class RolloutFlags {
   private static final OptionDefinition SETTLE =
       time(
           "--settle",
-          "How long each node must stay healthy before the next is changed (default: 2s).");
+          "How long each node must stay healthy before the next is changed (default: 2s, and 30s"
+              + " for the first master with a new image).");
 
   private static final OptionDefinition READY =
       time(
@@ -45,6 +46,8 @@ public final class RolloutFlags {
           SharedOptions.NO_WAIT.describedAs(
               "Return when the roll-out has begun; 'koi config history' shows it."),
           SharedOptions.REASON);
+
+  private static final long WATCH_MILLIS = 30_000;
 
   private RolloutFlags() {}
 
@@ -94,6 +97,11 @@ public final class RolloutFlags {
 
   public static RolloutOptions of(Options options) {
     return of(options, RolloutOptions.DEFAULT.readyMillis());
+  }
+
+  /** How long a new image is watched on its master. */
+  static long watchMillis(Options options) {
+    return millis(options, SETTLE, WATCH_MILLIS);
   }
 
   private static OptionDefinition time(String name, String description) {

@@ -81,6 +81,12 @@ public final class FeatureLevel {
   /** A master may be suspended: an older leader would give it no grace, and drop its standbys. */
   public static final int SUSPENSION = 6;
 
+  /** Repeated failures make the verdict DEGRADED. Below it they are a notice. */
+  public static final int REPEATED_FAILURES = 6;
+
+  /** A roll-out is stored with the groups whose new image it watches. */
+  public static final int WATCHED_ROLLOUTS = 6;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 6;
 

@@ -350,6 +350,12 @@ public enum ProblemKind {
       WARNING,
       "A service has failed on the node.",
       "Remove the cause. koi tries again by itself, or at once with `koi recover NODE`."),
+  SERVICE_KEEPS_FAILING(
+      WARNING,
+      "The group has lost its master to a failed service three times or more, although it may run"
+          + " now.",
+      "Run `koi config rollback REVISION` if a change has caused it. `koi failovers` has each"
+          + " cause."),
   SERVICE_UNSTABLE(
       WARNING,
       "A service keeps stopping, or leaving its role, by itself.",

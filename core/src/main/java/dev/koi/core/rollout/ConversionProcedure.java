@@ -47,6 +47,11 @@ public final class ConversionProcedure extends OperationProcedure {
   }
 
   @Override
+  boolean allowsRollback() {
+    return false;
+  }
+
+  @Override
   public boolean needsWayBack() {
     return true;
   }

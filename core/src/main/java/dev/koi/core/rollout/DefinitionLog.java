@@ -1,6 +1,5 @@
 package dev.koi.core.rollout;
 
-import dev.koi.core.drill.Drill;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -129,11 +128,6 @@ public record DefinitionLog(
     return procedure().onFailure(this, why);
   }
 
-  /** Null unless the latest roll-out is a drill. */
-  public @Nullable Drill drill() {
-    return rollout == null || rollout.operation() == null ? null : rollout.operation().drill();
-  }
-
   /** The operation has failed, and undoes its own work in this stage. */
   DefinitionLog takingBack(Operation next, String why) {
     Rollout was = Objects.requireNonNull(rollout);
@@ -196,12 +190,16 @@ public record DefinitionLog(
 
   /** The latest revision before the current one that did not fail; null if it is not kept. */
   public @Nullable Revision previous() {
+    return before(current);
+  }
+
+  @Nullable Revision before(long number) {
     for (Revision revision : revisions) {
-      if (revision.number() < current && revision.failure() == null) {
+      if (revision.number() < number && revision.failure() == null) {
         return revision;
       }
     }
-    return current > 0 && revisions.getLast().number() == 1 ? Revision.NONE : null;
+    return number > 0 && revisions.getLast().number() == 1 ? Revision.NONE : null;
   }
 
   private static Revision shortened(Revision r) {

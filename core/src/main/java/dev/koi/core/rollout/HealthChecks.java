@@ -71,6 +71,7 @@ final class HealthChecks {
   final Baseline before;
 
   private final RolloutOptions options;
+  private final MasterWatch watch;
 
   /** Every check passes at once. */
   final boolean assumed;
@@ -82,6 +83,7 @@ final class HealthChecks {
   HealthChecks(RolloutOptions options, boolean assumed, Baseline before) {
     this.before = before;
     this.options = options;
+    this.watch = new MasterWatch(options.watch());
     this.assumed = assumed;
   }
 
@@ -151,13 +153,16 @@ final class HealthChecks {
     }
     NodeName name = peer.card().name();
     boolean impaired = health.state() == GroupHealth.State.IMPAIRED;
-    if (health.state() == GroupHealth.State.FAILED && !excused) {
-      return new Result(false, false, new RolloutFailure.ServiceFailed(name, group, health.why()));
+    boolean failed = health.state() == GroupHealth.State.FAILED;
+    if ((failed && !excused) || watch.hasFailed(group, peer, health, now)) {
+      String why = failed ? health.why() : "`koi failures` has the cause";
+      return new Result(false, false, new RolloutFailure.ServiceFailed(name, group, why));
     }
     if (isAcceptable(health, group, peer)) {
       timer.healthySince = timer.healthySince == null ? now : timer.healthySince;
       timer.passed |= now.since(timer.healthySince).compareTo(options.settle()) >= 0;
-      return new Result(true, timer.passed, null);
+      boolean watched = !holds || watch.passes(group, peer.id(), state.epoch(), now);
+      return new Result(true, timer.passed && watched, null);
     }
     timer.healthySince = null;
     timer.passed = false;

@@ -86,6 +86,11 @@ public abstract sealed class Procedure permits ApplyProcedure, OperationProcedur
     return false;
   }
 
+  /** Whether the revisions before it still fit the data once it has run. */
+  boolean allowsRollback() {
+    return true;
+  }
+
   /** Whether nodes without a step may explain in warnings that it was done earlier. */
   public boolean reportsEarlierRun() {
     return false;

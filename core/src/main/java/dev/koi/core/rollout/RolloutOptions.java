@@ -1,6 +1,8 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.name.GroupName;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     a local one; usually null
  * @param attended true if a person answers the questions, and else null. Only a person can agree to
  *     restarting a master whose standbys do not work: scripts with {@code --yes} rely on a refusal
+ * @param watch null unless the revision has a new image
  */
 public record RolloutOptions(
     boolean inPlace,
@@ -21,7 +24,15 @@ public record RolloutOptions(
     long settleMillis,
     long readyMillis,
     @Nullable String keepsLocal,
-    @Nullable Boolean attended) {
+    @Nullable Boolean attended,
+    @Nullable Watch watch) {
+
+  /** The groups whose first changed master must work for so long. Standbys run no image. */
+  public record Watch(List<GroupName> groups, long millis) {
+    public Watch {
+      groups = List.copyOf(groups);
+    }
+  }
 
   public static final RolloutOptions DEFAULT = of(false, false, 2_000, 120_000);
 
@@ -30,20 +41,27 @@ public record RolloutOptions(
   /** This is no constructor, because the generator of the JSON adapter might choose it. */
   public static RolloutOptions of(
       boolean inPlace, boolean mayInterrupt, long settleMillis, long readyMillis) {
-    return new RolloutOptions(inPlace, mayInterrupt, settleMillis, readyMillis, null, null);
+    return new RolloutOptions(inPlace, mayInterrupt, settleMillis, readyMillis, null, null, null);
   }
 
   public RolloutOptions keepingLocal(@Nullable String place) {
-    return new RolloutOptions(inPlace, mayInterrupt, settleMillis, readyMillis, place, attended);
+    return new RolloutOptions(
+        inPlace, mayInterrupt, settleMillis, readyMillis, place, attended, watch);
   }
 
   public RolloutOptions interrupting() {
-    return new RolloutOptions(inPlace, true, settleMillis, readyMillis, keepsLocal, attended);
+    return new RolloutOptions(
+        inPlace, true, settleMillis, readyMillis, keepsLocal, attended, watch);
   }
 
   public RolloutOptions withPerson(boolean present) {
     return new RolloutOptions(
-        inPlace, mayInterrupt, settleMillis, readyMillis, keepsLocal, present ? true : null);
+        inPlace, mayInterrupt, settleMillis, readyMillis, keepsLocal, present ? true : null, watch);
+  }
+
+  public RolloutOptions watching(@Nullable Watch next) {
+    return new RolloutOptions(
+        inPlace, mayInterrupt, settleMillis, readyMillis, keepsLocal, attended, next);
   }
 
   boolean hasPerson() {

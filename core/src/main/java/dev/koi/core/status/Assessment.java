@@ -105,6 +105,9 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
     /** The group has no standby, and these of its listed runners are unknown or no runners. */
     record RunnersAbsent(GroupName group, List<NodeName> runners) implements Cause {}
 
+    /** The group's services have failed on one master after the other. */
+    record KeepsFailing(GroupName group) implements Cause {}
+
     record AllGuardsLate() implements Cause {}
 
     /** It is silent, starting, failed or cleaning up. */
@@ -236,7 +239,13 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
   }
 
   public static Assessment of(Facts facts) {
+    return of(facts, List.of());
+  }
+
+  /** With the groups that keep failing, which the present state does not show. */
+  public static Assessment of(Facts facts, List<GroupName> failing) {
     List<Cause> causes = causes(facts);
+    failing.forEach(group -> causes.add(new Cause.KeepsFailing(group)));
     List<Cause> notices = causes.stream().filter(cause -> isNotice(cause, facts.agreed())).toList();
     causes.removeAll(notices);
     return new Assessment(level(facts, causes), causes, notices);
@@ -247,6 +256,7 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
       return writes.policy().otherZone() == OtherZone.OFF;
     }
     return cause instanceof Cause.ZonesInactive
+        || (cause instanceof Cause.KeepsFailing && agreed.level() < FeatureLevel.REPEATED_FAILURES)
         || (agreed.level() < FeatureLevel.DERIVED_VERDICT && wasOk(cause, agreed));
   }
 

@@ -51,6 +51,7 @@ import java.util.stream.Stream;
  *   settings a,b groups|in_place|restart
  *   begin roll_out|take_back|catch_up [in-place] [may-interrupt] [ready=MS] [order=VERB [node=b]] [hand-back]
  *   preview [in-place] [remove=G] [resource=G]       the last two change a group's settings
+ *   begin ... watch=MS                   db has a new image
  *   begin|preview ... attended           a person answers the questions
  *   b G CONDITION | b G then CONDITION   see {@link Condition}; then: after its next step
  *   b FLAG | b not FLAG                  see {@link PlayedNode#flags}
@@ -230,6 +231,10 @@ final class RolloutCluster {
                 200,
                 ready == null ? 1_000 : Long.parseLong(ready))
             .withPerson(List.of(w).contains("attended"));
+    String watch = option(w, "watch");
+    if (watch != null) {
+      options = options.watching(new RolloutOptions.Watch(List.of(Cast.DB), Long.parseLong(watch)));
+    }
     long token = mode == Target.Mode.ROLL_OUT ? 7 : mode == Target.Mode.TAKE_BACK ? -7 : 0;
     if (List.of(w).contains("hand-back")) {
       return Target.of(

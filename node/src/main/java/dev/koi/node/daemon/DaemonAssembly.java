@@ -357,7 +357,8 @@ final class DaemonAssembly {
         new RequestRouter(
             cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store, diary);
     StatusBuilder status =
-        new StatusBuilder(cluster, ports.clock(), health, failovers, definitions::proofs);
+        new StatusBuilder(
+            cluster, ports.clock(), health, failovers, definitions::proofs, definitions::log);
     problemEvents = new ProblemEvents(cluster, status, chronicle, diary, ports.clock());
     router.register(new StatusHandler(status, new FailureList(cluster)));
     router.register(new LocalHandler(cluster, status, runner::leaseView, post, ports.entropy()));

@@ -348,6 +348,11 @@ public final class DefinitionHandler implements RequestHandler {
     return rollout != null && rollout.isUnderWay();
   }
 
+  /** Empty unless this node leads. */
+  public DefinitionLog log() {
+    return term == null ? DefinitionLog.EMPTY : term.leader().store().log();
+  }
+
   /** What drills have found about the group; empty unless this node leads. */
   public List<ProofView> proofs(GroupName group, Moment now) {
     DrillProofs proofs = term == null ? DrillProofs.NONE : term.leader().archive().current(group);

@@ -17,6 +17,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.Tiebreak;
+import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.status.Assessment;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
@@ -47,6 +48,7 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -62,13 +64,15 @@ public final class StatusBuilder {
   private final ProblemList problems;
   private final HealthMonitor health;
   private final PhaseTracker phases;
+  private final RepeatedFailureProblems repeated;
   private final BiFunction<GroupName, Moment, List<ProofView>> proofs;
   private UnaryOperator<StatusView.Problem> dating = UnaryOperator.identity();
 
   /** With what drills have found about a group. */
   public StatusBuilder(
       ClusterView cluster, Clock clock, HealthMonitor health, FailoverRecorder failovers,
-      BiFunction<GroupName, Moment, List<ProofView>> proofs) {
+      BiFunction<GroupName, Moment, List<ProofView>> proofs, Supplier<DefinitionLog> definitions) {
+    this.repeated = new RepeatedFailureProblems(cluster, clock, failovers, definitions);
     this.proofs = proofs;
     this.health = health;
     this.cluster = cluster;
@@ -113,7 +117,7 @@ public final class StatusBuilder {
         names.stream().map(g -> views.status(g, !summary).withProofs(proofs.apply(g, now))).toList();
     NodeId leader = cluster.leader();
     Assessment.Facts facts = facts(names, now);
-    Assessment assessment = Assessment.of(facts);
+    Assessment assessment = repeated.assess(facts);
     return Response.status(
         new StatusView(
             StatusView.VERSION,
@@ -146,7 +150,7 @@ public final class StatusBuilder {
     List<StatusView.Problem> found = new ArrayList<>();
     if (detailed) {
       Assessment.Facts facts = facts(names, now);
-      found.addAll(withConsequences(problems.ofGroups(names, now), Assessment.of(facts), facts));
+      found.addAll(withConsequences(problems.ofGroups(names, now), repeated.assess(facts), facts));
       found.replaceAll(dating);
     }
     List<GroupsView.Entry> entries = new ArrayList<>();
@@ -270,7 +274,7 @@ public final class StatusBuilder {
   /** The problems of the whole cluster, without the rest of a status. */
   List<StatusView.Problem> problems(Moment now) {
     Assessment.Facts facts = facts(Groups.inUse(cluster.agreed(), heard()), now);
-    return problems(Assessment.of(facts), facts);
+    return problems(repeated.assess(facts), facts);
   }
 
   private List<StatusView.Problem> problems(Assessment assessment, Assessment.Facts facts) {
@@ -288,7 +292,8 @@ public final class StatusBuilder {
 
   private List<StatusView.Problem> withConsequences(
       List<StatusView.Problem> found, Assessment assessment, Assessment.Facts facts) {
-    List<StatusView.Problem> all = new ArrayList<>(found);
+    List<StatusView.Problem> all = new ArrayList<>(repeated.problems(assessment, facts));
+    all.addAll(found);
     all.addAll(QuorumProblems.of(assessment.causes(), facts.electors(), cluster));
     all.addAll(problems.masterless(DefinitionFindings.unexplained(facts.groups(), found), facts.now()));
     all.addAll(ReplicaNotices.of(facts));

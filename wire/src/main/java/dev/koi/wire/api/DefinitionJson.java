@@ -55,6 +55,7 @@ import org.jspecify.annotations.Nullable;
   DrillRecord.class,
   DrillProofs.class,
   RolloutOptions.class,
+  RolloutOptions.Watch.class,
   Holds.class,
   Holds.Manual.class,
   Holds.NodeRestart.class,

@@ -1,0 +1,74 @@
+package dev.koi.node.status;
+
+import dev.koi.core.problem.Finding;
+import dev.koi.core.problem.ProblemKind;
+import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.RepeatedFailures;
+import dev.koi.core.rollout.Revision;
+import dev.koi.core.status.Assessment;
+import dev.koi.core.status.Groups;
+import dev.koi.node.events.FailoverRecorder;
+import dev.koi.node.port.Clock;
+import dev.koi.wire.api.StatusView;
+import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Finds the groups that keep failing, and describes them for status. */
+record RepeatedFailureProblems(
+    ClusterView cluster, Clock clock, FailoverRecorder failovers, Supplier<DefinitionLog> log) {
+  /** The verdict, with these failures among its causes. */
+  Assessment assess(Assessment.Facts facts) {
+    return Assessment.of(facts, find(facts).map(RepeatedFailures::group).toList());
+  }
+
+  List<StatusView.Problem> problems(Assessment assessment, Assessment.Facts facts) {
+    return find(facts)
+        .map(
+            each ->
+                finding(each)
+                    .noticeUnless(
+                        assessment
+                            .causes()
+                            .contains(new Assessment.Cause.KeepsFailing(each.group()))))
+        .map(finding -> StatusView.Problem.of(null, finding))
+        .toList();
+  }
+
+  private Stream<RepeatedFailures> find(Assessment.Facts facts) {
+    Duration memory = cluster.self().configuration().time().failcountReset();
+    return RepeatedFailures.find(failovers.assembled(), log.get(), memory, clock.wall()).stream()
+        .filter(
+            each ->
+                facts.groups().contains(each.group())
+                    && Groups.needsMaster(facts.agreed(), each.group()));
+  }
+
+  private static Finding finding(RepeatedFailures found) {
+    Revision suspect = found.suspect();
+    Revision wayBack = found.wayBack();
+    String text =
+        "%s has failed %d times%s. %s"
+            .formatted(
+                found.group(),
+                found.failures().size(),
+                suspect == null
+                    ? ""
+                    : " since revision %d (%s)".formatted(suspect.number(), suspect.summary()),
+                found.failures().getFirst().why());
+    String next =
+        "remove the cause, which `koi failovers 3 --group %s` shows".formatted(found.group());
+    if (wayBack != null) {
+      String command = "`koi config rollback " + wayBack.number() + "`";
+      next =
+          wayBack.pieces() == 0
+              ? next + ", or remove all services of the definition with " + command
+              : "run " + command + " to take that revision back, or " + next;
+    }
+    long minutes = Math.ceilDiv(found.quiet().toSeconds(), 60);
+    return ProblemKind.SERVICE_KEEPS_FAILING
+        .of(text, next + "; this ends after " + minutes + " min without a failure")
+        .inGroup(found.group());
+  }
+}
