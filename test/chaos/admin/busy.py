@@ -62,7 +62,7 @@ class BusyPostgreSQL(PostgreSQL):
 
     # The daemons share the processors with a thousand sessions, and need the package's priority.
     real_time = True
-    lease = "time {\n  profile relaxed\n}"
+    lease = "time {\n  profile relaxed\n  failcount_reset 2m\n}"
     watch: CloneWatch
 
     def __init__(self, site: Site, shape: Shape, cleanup: contextlib.ExitStack, log: Callable[[str], None]):

@@ -12,7 +12,9 @@ WRITE_TIMEOUT_SECONDS = 5
 READ_TIMEOUT_SECONDS = 30
 
 # Outlasts the stalls of a busy machine, with a failover that takes 10 s instead of the profile's 24 s.
+# With the default failcount_reset, repeated crashes would be DEGRADED for longer than a run waits.
 LEASE = """time {
+  failcount_reset 2m
   profile relaxed
   heartbeat_interval 300ms
   election_timeout 2s

@@ -83,7 +83,7 @@ class MariaDB(Database):
 class BusyMariaDB(MariaDB):
     """So many clients write that every fault finds commits which wait for their acknowledgement."""
 
-    lease = "time {\n  profile relaxed\n}"
+    lease = "time {\n  profile relaxed\n  failcount_reset 2m\n}"
 
     def __init__(self, site: Site, shape: Shape, cleanup: contextlib.ExitStack) -> None:
         super().__init__(site)
