@@ -5,6 +5,7 @@ import subprocess
 
 from mariadb_scripts import SERVER, ScriptsCase
 
+from harness.machines import demo
 from harness.mariadb_client import application
 
 
@@ -227,3 +228,34 @@ class SettingsTest(ScriptsCase):
         self.assertIn("INSERT INTO app.written", (a.data / "all.log").read_text())
         for file in (node.data / name for node in (a, b) for name in ("all.log", "slow.log")):
             self.assertNotIn("'Ko-", file.read_text())
+
+    def test_password_plugins_allow_repeated_promotions_and_new_accounts(self) -> None:
+        a, b = self.a, self.b
+        self.form(b)
+        for node in (a, b):
+            node.sql("INSTALL SONAME 'password_reuse_check'", "INSTALL SONAME 'simple_password_check'")
+        for old, new in ((a, b), (b, a), (a, b), (b, a)):
+            old.demote("move")
+            new.position()
+            new.promote()
+            old.run("./start")
+            old.follow(new)
+            new.sync(old)
+        # The start has granted koi's own login, and `sync` the standby's. The shared account was left alone.
+        self.assertEqual("Com_alter_user 2", a.sql("SHOW GLOBAL STATUS LIKE 'Com_alter_user'"))
+        a.sql("SET GLOBAL simple_password_check_minimal_length = 100")
+        a.sync()
+        a.run("./sync", KOI_SYNC_REPLICAS=1, KOI_SYNC_STANDBYS=b.name)
+        a.insert(2)
+        b.await_rows("1 2")
+        self.assertEqual("1", a.sql("SELECT @@strict_password_validation"))
+
+        # This is what a driver leaves that is killed while it sets a password.
+        a.sql("SET GLOBAL strict_password_validation = OFF")
+        (a.state / "validation_relaxed").touch()
+
+        def is_strict() -> bool:
+            a.status(a)
+            return a.sql("SELECT @@strict_password_validation") == "1"
+
+        demo.await_that(is_strict, 60, "the validation is strict again", 0.5)

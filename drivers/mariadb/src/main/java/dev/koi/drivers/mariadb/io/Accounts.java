@@ -30,6 +30,9 @@ public record Accounts(Instance db, Connection session) {
 
   /** Compares without the lock, because that may wait for a GRANT that only sync can release. */
   public void keep() {
+    if (db.has(Marker.VALIDATION_RELAXED)) {
+      Locks.tryWith(Acknowledgements.lock(db), this::restoreValidation);
+    }
     Acknowledgements acknowledgements = new Acknowledgements(db, session);
     List<String> named = acknowledgements.assigned().accounts();
     List<String> existing = stored();
@@ -105,26 +108,48 @@ public record Accounts(Instance db, Connection session) {
         .toList();
   }
 
-  /** A server with a plugin that judges passwords takes no hash. */
+  /** Creates or restores the account, unless it works. */
   public void admit(String account) {
+    if (stored().contains(account) && works(account)) {
+      return;
+    }
     try {
-      admit(account, "PASSWORD " + Sql.text(Identities.passwordHash(db.password())));
+      setPassword(account);
     } catch (Failure e) {
       if (Connection.codeOf(e) != PREVENTED_BY_OPTION) {
         throw e;
       }
-      admit(account, Sql.text(db.password()));
+      setPasswordWithoutValidation(account);
     }
     session.run("ALTER USER " + Sql.account(account) + " " + AccountRules.UNRESTRICTED);
     AccountRules.moreRights(account).forEach(right -> session.run(right.grantTo(account)));
   }
 
-  private void admit(String account, String credential) {
+  /**
+   * With a password plugin, the server takes a hash only while this variable is off. The clear
+   * password is no alternative: a plugin may refuse it as used before, and an audit may log it.
+   */
+  private void setPasswordWithoutValidation(String account) {
+    db.set(Marker.VALIDATION_RELAXED);
+    try {
+      session.run("SET GLOBAL strict_password_validation = OFF");
+      setPassword(account);
+    } finally {
+      restoreValidation();
+    }
+  }
+
+  private void restoreValidation() {
+    session.run("SET GLOBAL strict_password_validation = ON");
+    db.clear(Marker.VALIDATION_RELAXED);
+  }
+
+  private void setPassword(String account) {
     String grant =
-        "%s IDENTIFIED BY %s REQUIRE %s"
+        "%s IDENTIFIED BY PASSWORD %s REQUIRE %s"
             .formatted(
                 AccountRules.REPLICATION.grantTo(account),
-                credential,
+                Sql.text(Identities.passwordHash(db.password())),
                 db.authority().isPresent() ? "SSL" : "NONE");
     try {
       session.run(grant);

@@ -21,6 +21,8 @@ public enum Marker {
   INSTALLING,
   /** A primary's {@code Assignment}. */
   ASSIGNMENT,
+  /** The driver has turned strict_password_validation off, and has yet to turn it on again. */
+  VALIDATION_RELAXED,
   /** A primary's server id, and the time of its promotion. */
   PROMOTION,
   /** Why the last attempt to archive failed; empty if it did not. */

@@ -56,7 +56,7 @@ public final class Identities {
     }
   }
 
-  /** It fits the length that CHANGE MASTER allows, and the rules of simple_password_check. */
+  /** It fits the length that CHANGE MASTER allows, and must be the same in all releases. */
   public static String password(String secret) {
     return "Ko-" + HexFormat.of().formatHex(digest("login " + secret), 0, 14);
   }
