@@ -21,7 +21,7 @@ public record ReplicationRole(Instance pg) {
 
   /** Gives a session the variables of role.sql. With an empty digest, that sets the password. */
   public Psql prepare(Psql sql, String digest) {
-    return sql.withEnvironment("KOI_PASSWORD", pg.password())
+    return sql.withEnvironment("KOI_VERIFIER", ScramVerifier.of(pg.password()))
         .set("role", Parameters.REPLICATION_ROLE)
         .set("digest", digest);
   }

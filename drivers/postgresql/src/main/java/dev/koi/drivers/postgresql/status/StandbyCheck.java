@@ -6,6 +6,7 @@ import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Psql;
+import dev.koi.drivers.postgresql.io.ScramVerifier;
 import dev.koi.drivers.postgresql.io.Server;
 
 /**
@@ -15,6 +16,7 @@ import dev.koi.drivers.postgresql.io.Server;
 record StandbyCheck(Instance pg) {
 
   void run() {
+    String _ = ScramVerifier.of(pg.password()); // A promotion then need not compute it.
     String own = Psql.answer(new Server(pg).sql().within(20).runScript("standby-slots"));
     String conninfo = Text.after(own, " ");
     if (conninfo.isEmpty()) {

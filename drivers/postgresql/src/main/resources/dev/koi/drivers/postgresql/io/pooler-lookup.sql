@@ -3,8 +3,7 @@
 SET synchronous_commit = local;
 SET lock_timeout = '2s';
 SET session_replication_role = replica;
-\ir no-logging.sql
-\getenv password KOI_PASSWORD
+\ir verifier.sql
 SELECT $$
   SELECT rolname::text, rolpassword FROM pg_authid r
     WHERE ($1 IS NULL OR rolname::text = $1) AND rolcanlogin AND rolpassword IS NOT NULL
@@ -18,13 +17,13 @@ SELECT $$
   has_database_privilege(to_regrole('koi_pooler'), 'postgres', 'CONNECT')
   $$ AS catalogs, replace(:'rules', ':subnets', quote_literal(:'subnets')) AS rules \gset
 SELECT format($$encode(sha256(convert_to(concat(%L, %s), 'UTF8')), 'hex')$$,
-              concat(:'password', :'logins', :'rules'), :'catalogs') AS digest \gset
+              concat(:'verifier_digest', :'logins', :'rules'), :'catalogs') AS digest \gset
 SELECT :digest IS DISTINCT FROM shobj_description(to_regrole('koi_pooler'), 'pg_authid') AS changed \gset
 \if :changed
 BEGIN;
 SELECT 'CREATE ROLE koi_pooler' WHERE to_regrole('koi_pooler') IS NULL \gexec
 ALTER ROLE koi_pooler LOGIN NOSUPERUSER NOCREATEDB NOCREATEROLE NOREPLICATION NOBYPASSRLS
-  CONNECTION LIMIT -1 VALID UNTIL 'infinity' PASSWORD :'password';
+  CONNECTION LIMIT -1 VALID UNTIL 'infinity' PASSWORD :'verifier';
 GRANT CONNECT ON DATABASE postgres TO koi_pooler;
 -- The functions are replaced in place, because clients log in meanwhile.
 SELECT 'DROP SCHEMA koi_pooler CASCADE' FROM pg_namespace n JOIN pg_authid o ON o.oid = nspowner

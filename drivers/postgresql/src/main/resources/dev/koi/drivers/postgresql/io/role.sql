@@ -55,10 +55,9 @@ SELECT 'restored the rights of ' || :'role' WHERE NOT :'no_role';
 \endif
 
 \if :other_password
-\ir no-logging.sql
-\getenv password KOI_PASSWORD
+\ir verifier.sql
 BEGIN;
-ALTER ROLE :"role" PASSWORD :'password';
+ALTER ROLE :"role" PASSWORD :'verifier';
 SELECT 'digest ' || encode(sha256(convert_to(rolpassword, 'UTF8')), 'hex')
   FROM pg_authid WHERE rolname = :'role';
 COMMIT;
