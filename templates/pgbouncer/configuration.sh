@@ -88,7 +88,9 @@ $common"
 write_access() {
   local names known='' gone=''
   # PgBouncer keeps a user who has left its file, with an empty password. So the rules must reject that user.
-  [[ ! -s $STATE_FOLDER/users ]] || known=$(<"$STATE_FOLDER/users")
+  # Older versions also begin with such a user.
+  is_at_least 24 || known='"pgbouncer"'
+  [[ ! -s $STATE_FOLDER/users ]] || known=$(sort -u - "$STATE_FOLDER/users" <<<"$known")
   if [[ -n $2$known ]]; then
     names=$(awk 'sub(/ "[^"]*"$/, "")' <<<"$2")
     gone=$(grep -vxFf <(echo "$names") <<<"$known" |

@@ -27,7 +27,7 @@ read_current() {
 load_files() {
   local output
   output=$(console "$@" -c RELOAD) || fail "Cannot reload PgBouncer. $output"
-  rm -f "$STATE_FOLDER/changed"
+  rm -f "$STATE_FOLDER"/{changed,certificates}
 }
 
 # direct_to INDEX
@@ -54,6 +54,24 @@ leave_former_master() {
       }' | console -v ON_ERROR_STOP=0 >/dev/null
 }
 
+# follow_name HOST: PgBouncer resolves a name only for a new connection, so after a change of the address its
+# open ones would stay with the former master.
+follow_name() {
+  local addresses
+  [[ ! $1 =~ :|^[0-9.]+$ ]] && addresses=$(timeout 2 getent ahosts "$1") || return 0
+  console -P tuples_only=off -F $'\037' -c 'SHOW SERVERS' |
+    awk -F '\037' -v addresses=" ${addresses//$'\n'/ } " '
+      NR == 1 { for (i = 1; i <= NF; i++) column[$i] = i }
+      $1 == "S" && $column["state"] != "new" && $column["close_needed"] == 0 &&
+        !index(addresses, " " $column["addr"] " ") { print "RECONNECT;"; exit }' | console
+}
+
+# Prints what `samenet` means on this node. Without the program ip, only the master's subnets count.
+own_subnets() {
+  PATH=$PATH:/usr/sbin ip -o address show scope global 2>/dev/null |
+    awk '$3 ~ /^inet6?$/ { printf "%s%s", (count++ ? " " : ""), $4 }'
+}
+
 # ask_server HOST: fails unless it is the primary. The first word of each line says what the line is.
 ask_server() (
   export PGPASSWORD PGCONNECT_TIMEOUT=2 PGAPPNAME='koi check' PGTARGETSESSIONATTRS=primary
@@ -63,6 +81,7 @@ ask_server() (
   [[ $(<"$STATE_FOLDER/koi_server_0.ini") != *auth_query* ]] || copies=false
   timeout 5 "$PSQL" -XAtqw -h "$1" -p "$server_port" -U koi_pooler -d postgres 2>&1 -c "
     SET search_path = pg_catalog;
+    SET koi.pooler_subnets = '$(own_subnets)';
     SELECT string_agg('rule ' || rule, E'\\n') || E'\\nadmitted '
         || bool_or(admits_caller AND (rule NOT LIKE 'hostssl %' ${TLS_CERT:+OR true}))
       FROM koi_pooler.rules();

@@ -33,8 +33,8 @@ def write_own_pooler(folder: Path, replacements: dict[str, str]) -> Path:
     return file
 
 
-def scram_login(port: int, user: str, password: str) -> bool:
-    """Whether a pooler on loopback admits this login to the database app. libpq sends no empty password."""
+def scram_login(port: int, user: str, password: str, database: str = "app") -> bool:
+    """Whether a pooler on loopback admits this login. libpq sends no empty password."""
     with (
         socket.create_connection(("127.0.0.1", port), 30) as connection,
         connection.makefile("rb") as answers,
@@ -46,7 +46,8 @@ def scram_login(port: int, user: str, password: str) -> bool:
             answer, length = struct.unpack("!ci", answers.read(5))
             return answers.read(length - 4)[4:] if answer == b"R" else None
 
-        if not exchange(b"", struct.pack("!i", 3 << 16) + f"user\0{user}\0database\0app\0\0".encode()):
+        startup = f"user\0{user}\0database\0{database}\0\0"
+        if not exchange(b"", struct.pack("!i", 3 << 16) + startup.encode()):
             return False
         first = b"n=,r=nonce"
         challenge = exchange(b"p", b"SCRAM-SHA-256\0" + struct.pack("!i", len(first) + 3) + b"n,," + first)

@@ -11,7 +11,7 @@ import unittest
 from concurrent.futures import ThreadPoolExecutor
 
 from certificates import self_signed
-from driver_scripts import spawn_script
+from driver_scripts import PASSWORD, spawn_script
 from poolers import CONSOLE_PASSWORD, recent_pgbouncer, scram_login, write_own_pooler
 
 from harness.machines import ROOT, demo
@@ -33,6 +33,8 @@ host all all samenet scram-sha-256
 
 @unittest.skipIf(shutil.which("pgbouncer") is None, "missing: the package pgbouncer")
 class PoolersTest(ScriptsCase):
+    server_settings = ""
+
     def program(self):
         return shutil.which("pgbouncer")
 
@@ -42,6 +44,7 @@ class PoolersTest(ScriptsCase):
         (self.a.service / "secrets/pooler").write_text(SECRET + "\n")
         for each in (self.a, self.b):
             each.variables["KOI_SETTINGS"] = f"koi.{parameter}=127.0.0.1:{self.port}, 127.0.0.1:{self.dead}"
+            each.variables["KOI_SETTINGS"] += self.server_settings
         self.form(*standbys)
         self.a.sql("CREATE USER app PASSWORD 'app-secret'")
         self.a.sql("CREATE DATABASE app OWNER app")
@@ -150,13 +153,14 @@ class PoolersTest(ScriptsCase):
         self.prepare("resume", 0, self.b)
         self.assertEqual(set(), self.paused())
 
-    def template(self, action, code=0, setting="", look=True, **variables):
-        """The third node's folder holds the pooler."""
+    def template(self, action, code=0, setting="", look=True, hosts=None, **variables):
+        """The third node's folder holds the pooler. The file `hosts` replaces /etc/hosts for it."""
         servers = f"koi.servers={self.b.address},{self.a.address}\nkoi.server_port={self.a.port}"
         if look:
             (self.c.folder / "lookup").unlink(missing_ok=True)
         environment = {
             "KOI_ACTION": action,
+            "KOI_SERVICE": "pgbouncer",
             "KOI_SETTINGS": f"{servers}\n{setting}",
             "STATE_FOLDER": self.c.folder,
             "POOLER_PORT": self.port,
@@ -168,7 +172,11 @@ class PoolersTest(ScriptsCase):
         }
         script = "./hand-back" if action == "hand-back" else "./service"
         command = ("env", "-C", self.a.root / "pgbouncer", script)
-        process = spawn_script(self.c, "postgres", command, environment | variables)
+        if hosts:
+            mount = 'mount --bind "$0" /etc/hosts && mount --bind /dev/null /etc/resolv.conf'
+            become = 'exec setpriv --reuid postgres --regid postgres --clear-groups "$@"'
+            command = ("unshare", "--mount", "sh", "-c", f"{mount} && {become}", hosts, *command)
+        process = spawn_script(self.c, "root" if hosts else "postgres", command, environment | variables)
         output = process.communicate(timeout=PATIENCE)[0]
         self.assertEqual(code, process.returncode, output)
         return output
@@ -176,7 +184,7 @@ class PoolersTest(ScriptsCase):
     def install_template(self):
         folder, certificate, key = self.a.root / "pgbouncer", self.c.folder / "cert", self.c.folder / "key"
         shutil.copytree(ROOT / "templates/pgbouncer", folder)
-        for shared in ("common.sh", "server.sh"):
+        for shared in ("certificates.sh", "common.sh", "server.sh"):
             shutil.copy(ROOT / "templates" / shared, folder)
         (folder / "secrets").symlink_to(self.a.service / "secrets")
         self_signed(certificate, key)
@@ -241,6 +249,79 @@ class PoolersTest(ScriptsCase):
                 queries.append(threads.submit(client.query, "SELECT 1"))
                 time.sleep(0.2)
         self.assertEqual([], [query.exception() for query in queries if query.exception()])
+
+    def test_the_built_in_user_has_no_empty_password(self) -> None:
+        self.start_template()
+        self.template("reload", setting="stats_users=pgbouncer")
+        self.assertFalse(scram_login(self.port, "pgbouncer", "", "pgbouncer"))
+        self.assertFalse(scram_login(self.port, "pgbouncer", ""))
+        self.a.sql("CREATE USER pgbouncer PASSWORD 'app-secret'")
+        self.template("status")
+        self.assertEqual("", self.refusal("user=pgbouncer"))
+
+    def test_an_expired_certificate_is_reported_until_a_reload(self) -> None:
+        self.start_template()
+        certificate, key = self.c.folder / "cert", self.c.folder / "key"
+        (self.a.root / "trusted").symlink_to(certificate)
+        verified = f"user=app sslmode=verify-full sslrootcert={self.a.root}/trusted"
+        expired = r"KOI_PROBLEM \[CERTIFICATE_EXPIRING.*\n.*`koi reload pgbouncer`"
+        self_signed(certificate, key, days=(-2, -1))
+        shutil.chown(key, "postgres")
+        self.template("reload")
+        self.assertIn("certificate verify failed", self.refusal(verified))
+        self.assertRegex(self.template("status", KOI_FEATURE_LEVEL=5), expired)
+        self_signed(certificate, key)
+        shutil.chown(key, "postgres")
+        self.assertRegex(self.template("status", KOI_FEATURE_LEVEL=5), expired)
+        self.template("reload")
+        self.assertNotIn("CERTIFICATE", self.template("status"))
+        self.assertEqual("", self.refusal(verified))
+
+    def test_new_passwords_work_and_are_not_logged(self) -> None:
+        self.server_settings = "\nshared_preload_libraries=auto_explain\nauto_explain.log_min_duration=0"
+        self.start_template()
+        file, log = self.a.service / "secrets/pooler", self.a.state / "server.log"
+        self.a.sql("ALTER ROLE koi_replication PASSWORD 'other'")
+        self.a.await_checked(self.a, "restored the password")
+        # libpq normalizes the second password, and not the third.
+        for password in ("renewed'\\", "renewed\u00a0\u00b2\u00ade\u0301", "renewed\u00b2\U0001f600"):
+            file.write_text(password + "\n")
+            self.template("validate")
+            self.a.run("./reload")
+
+            def is_in_force() -> bool:
+                self.a.await_checked(self.a, "")
+                self.template("reload")
+                return f'"{file.read_text().strip()}"' in (self.c.folder / "logins").read_text()
+
+            demo.await_that(is_in_force, 60, "the pooler logs in with the new password", 0.3)
+            self.assertTrue(self.serves())
+        self.assertFalse(scram_login(self.port, "koi_pooler", SECRET, "pgbouncer"))
+        self.assertTrue("COMMENT ON ROLE koi_pooler" in log.read_text(), "the extension logs koi's queries")
+        self.assertEqual([], [each for each in (PASSWORD, SECRET, "renewed") if each in log.read_text()])
+        file.write_text('a"b\n')
+        self.assertIn("without double quotes", self.template("validate", 1))
+
+    def test_a_name_that_gets_another_address(self) -> None:
+        self.install_template()
+        self.await_notice("cannot pause")
+        hosts, where = self.a.root / "hosts", "SELECT host(inet_server_addr()), pg_backend_pid()"
+        options = {"hosts": hosts, "setting": "koi.servers=db.test\ndns_max_ttl=0.1"}
+        hosts.write_text(f"{self.a.address} db.test\n")
+        self.template("start", **options)
+        client = self.connect()
+        session = client.query(where)
+        self.template("status", **options)
+        self.assertEqual(session, client.query(where))
+        self.b.position()
+        self.b.promote(2)
+        hosts.write_text(f"{self.b.address} db.test\n")
+
+        def follows() -> bool:
+            self.template("status", **options)
+            return client.query(where)[0][0] == self.b.address
+
+        demo.await_that(follows, 30, "the pooler leaves the former master", 1)
 
     def test_template(self):
         self.install_template()

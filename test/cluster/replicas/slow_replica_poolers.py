@@ -5,6 +5,7 @@ import subprocess
 import unittest
 from pathlib import Path
 
+from manual import blocks, run_block
 from poolers import CONSOLE_PASSWORD, recent_pgbouncer, write_own_pooler
 from replica_case import ReplicaCase
 
@@ -131,6 +132,44 @@ class PoolersTest(ReplicaCase):
         self.await_served(*hosts)
         for client in clients:
             self.assertEqual([["f"]], client.query("SELECT pg_is_in_recovery()"))
+
+    def test_the_password_is_replaced_as_the_manual_says(self) -> None:
+        def admitting(password: str) -> int:
+            targets = [f"host={host} port=6432 dbname=pgbouncer" for host in NODES.split(",")]
+            count = 0
+            for target in (*targets, "host=10.9.0.100 dbname=postgres"):
+                login = f"{target} user=koi_pooler password={password}"
+                with contextlib.suppress(DatabaseError), Connection(login, 30, self.client):
+                    count += 1
+            return count
+
+        old = next(self.site["a"].folder.glob("etc/services/*/secrets/pooler")).read_text().strip()
+        self.assertEqual(4, admitting(old))
+        commands, line = blocks("templates/pgbouncer.md", "Replace the pooler's password")
+        run_block(self, self.site["a"], commands)
+        new = (self.site.folder / "secrets/pooler").read_text().strip()
+        file = self.file(self.definition(line).replace("template pgbouncer", f"template pgbouncer {line}"))
+        before, clients = self.starts(), [self.connect(host) for host in NODES.split(",")]
+        change = self.in_background(self.site["a"], "apply", file)
+        while change.poll() is None:
+            for host in NODES.split(","):
+                with Connection(f"host={host} {LOGIN}", 60, self.client) as client:
+                    client.query("SELECT pg_sleep(0.1)")
+        self.assertEqual(0, change.returncode, change.stdout.read())
+        self.eventually(lambda: admitting(new) == 4, "the new password is in force")
+        self.assertEqual(0, admitting(old))
+        self.assertEqual(set(), self.restarted(before))
+        self.koi("move", "default", self.standbys[0])
+        for client in clients:
+            self.assertEqual([["f"]], client.query("SELECT pg_is_in_recovery()"))
+        self.assertNotIn("another password", self.koi("apply", self.file(self.koi("export"))))
+
+    def test_a_pooler_admits_a_subnet_that_only_its_node_has(self) -> None:
+        node, address = self.standbys[0], ("10.88.0.1/16", "dev", "lo")
+        self.site.execute(node, "ip", "address", "add", *address)
+        self.addCleanup(self.site.execute, node, "ip", "address", "del", *address)
+        self.client = self.site.network.machine(node)
+        self.await_served("10.88.0.1")
 
     def test_adding_and_removing_poolers_restarts_no_server(self):
         before, plain = self.starts(), super().definition()

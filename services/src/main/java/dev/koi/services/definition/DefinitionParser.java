@@ -38,7 +38,11 @@ public final class DefinitionParser {
       Stream<String> exposed =
           files(definition.entries())
               .flatMap(file -> Secrets.exposedKey(file).map(key -> exposure(file, key)).stream());
-      return Stream.concat(exposed, MissingUnits.in(definition)).distinct().toList();
+      return Stream.of(
+              exposed, MissingUnits.in(definition), new DatabaseAccess(definition).warnings())
+          .flatMap(each -> each)
+          .distinct()
+          .toList();
     }
 
     private static String exposure(Entry file, String key) {

@@ -30,18 +30,24 @@ logins AS (
         AND (members_of IS NULL OR pg_has_role(to_regrole(quote_ident(role)), members_of, 'MEMBER')))
     END AS users
     FROM file JOIN databases d USING (place) WHERE d.name IS NOT NULL),
-networks AS (
-  SELECT place, address::inet AS base, netmask::inet AS mask FROM file WHERE netmask IS NOT NULL
-  UNION SELECT place, host(own)::inet, netmask(CASE address WHEN 'samenet' THEN own ELSE host(own)::inet END)
-    FROM file, unnest(string_to_array(:subnets, ' ')::inet[]) own WHERE address IN ('samenet', 'samehost')
+-- A pooler names the subnets of its own node, such as a bridge for containers. They count for its clients,
+-- but not for its connections to the server.
+subnets (own, of_server) AS (
+  SELECT unnest(string_to_array(:subnets, ' ')::inet[]), true
+  UNION SELECT unnest(string_to_array(current_setting('koi.pooler_subnets', true), ' ')::inet[]), false),
+networks (place, base, mask, of_server) AS (
+  SELECT place, address::inet, netmask::inet, true FROM file WHERE netmask IS NOT NULL
+  UNION SELECT place, host(own)::inet, netmask(CASE address WHEN 'samenet' THEN own ELSE host(own)::inet END),
+      of_server
+    FROM file, subnets WHERE address = 'samenet' OR (address = 'samehost' AND of_server)
   -- A rule with a host name admits nobody, and rejects everybody.
-  UNION SELECT place, anywhere, anywhere FROM file, unnest('{0.0.0.0, ::}'::inet[]) anywhere
+  UNION SELECT place, anywhere, anywhere, true FROM file, unnest('{0.0.0.0, ::}'::inet[]) anywhere
     WHERE address = 'all'
       OR (netmask IS NULL AND address NOT IN ('samenet', 'samehost') AND method = 'reject')),
 rules (place, rule, admits_caller) AS (
   SELECT place,
       concat_ws(' ', replace(type, 'nogssenc', ''), l.database, users, host(base & mask), host(mask), method),
-      method <> 'reject' AND NOT user_name <@ '{koi_pooler, koi_replication}' AND CASE
+      of_server AND method <> 'reject' AND NOT user_name <@ '{koi_pooler, koi_replication}' AND CASE
         WHEN family(base) = family(inet_client_addr()) THEN inet_client_addr() & mask = base & mask
         ELSE false END
     FROM file JOIN logins l USING (place) JOIN networks USING (place)
@@ -52,5 +58,5 @@ rules (place, rule, admits_caller) AS (
     FROM pg_stat_activity JOIN pg_database d ON d.oid = datid, unnest('{0.0.0.0, ::}'::text[]) anywhere
     WHERE client_addr IS NOT NULL AND (d.datname || usename) !~ '[[:cntrl:]]'
       AND NOT (datallowconn AND has_database_privilege(usesysid, datid, 'CONNECT')))
-SELECT rule, admits_caller FROM rules WHERE NOT EXISTS (SELECT FROM file WHERE error IS NOT NULL)
-  ORDER BY place, rule
+SELECT rule, bool_or(admits_caller) FROM rules WHERE NOT EXISTS (SELECT FROM file WHERE error IS NOT NULL)
+  GROUP BY place, rule ORDER BY place, rule

@@ -1,0 +1,76 @@
+package dev.koi.drivers.postgresql.io;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.policy.Checksums;
+import java.security.GeneralSecurityException;
+import java.security.SecureRandom;
+import java.text.Normalizer;
+import java.util.Base64;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import javax.crypto.Mac;
+import javax.crypto.SecretKeyFactory;
+import javax.crypto.spec.PBEKeySpec;
+import javax.crypto.spec.SecretKeySpec;
+
+/**
+ * Computes what PostgreSQL stores for a password (RFC 5802). Statements get only this, because any
+ * extension may log their text.
+ */
+public final class ScramVerifier {
+  private static final int ITERATIONS = 4096;
+  private static final Map<String, String> BY_PASSWORD = new ConcurrentHashMap<>();
+
+  private ScramVerifier() {}
+
+  /** The salt is random, and stays the same for as long as the driver runs. */
+  public static String of(String password) {
+    return BY_PASSWORD.computeIfAbsent(
+        password,
+        _ -> {
+          byte[] salt = new byte[16];
+          new SecureRandom().nextBytes(salt);
+          return of(password, salt);
+        });
+  }
+
+  static String of(String password, byte[] salt) {
+    try {
+      byte[] salted =
+          SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
+              .generateSecret(
+                  new PBEKeySpec(normalized(password).toCharArray(), salt, ITERATIONS, 256))
+              .getEncoded();
+      Mac mac = Mac.getInstance("HmacSHA256");
+      mac.init(new SecretKeySpec(salted, mac.getAlgorithm()));
+      byte[] storedKey = Checksums.sha256().digest(mac.doFinal("Client Key".getBytes(UTF_8)));
+      byte[] serverKey = mac.doFinal("Server Key".getBytes(UTF_8));
+      Base64.Encoder base64 = Base64.getEncoder();
+      return "SCRAM-SHA-256$%s:%s$%s:%s"
+          .formatted(
+              ITERATIONS,
+              base64.encodeToString(salt),
+              base64.encodeToString(storedKey),
+              base64.encodeToString(serverKey));
+    } catch (GeneralSecurityException e) {
+      throw new Failure("This Java runtime cannot compute a SCRAM verifier: " + e.getMessage(), e);
+    }
+  }
+
+  /**
+   * The mappings of SASLprep (RFC 4013). libpq skips them if a character is prohibited. Of those,
+   * this knows the control characters and the range of the emoji.
+   */
+  private static String normalized(String password) {
+    String mapped =
+        password
+            .replaceAll("[\\p{Zs}\\u200B]", " ")
+            .replaceAll("[\\xAD\\u034F\\u1806\\u180B-\\u180D\\u200C\\u200D\\u2060]", "")
+            .replaceAll("[\\uFE00-\\uFE0F\\uFEFF]", "");
+    return mapped.matches("[^\\p{C}\\x{1F000}-\\x{1FFFF}]+")
+        ? Normalizer.normalize(mapped, Normalizer.Form.NFKC)
+        : password;
+  }
+}
