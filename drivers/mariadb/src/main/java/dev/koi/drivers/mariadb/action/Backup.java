@@ -1,7 +1,6 @@
 package dev.koi.drivers.mariadb.action;
 
 import dev.koi.drivers.kit.contract.Failure;
-import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Locks;
@@ -54,7 +53,7 @@ public record Backup(Instance db) {
     Command.Result result = backup.run();
     if (!result.ok()) {
       Disk.deleteTree(folder);
-      throw new Failure("The backup failed: " + BackupTool.cause(Text.lines(result.errors())));
+      throw new Failure("The backup failed: " + db.keepFailure("mariadb-backup", result));
     }
     long time = Instant.now().getEpochSecond() + 1;
     GtidState tips = tool.prepare(folder, server::connect);

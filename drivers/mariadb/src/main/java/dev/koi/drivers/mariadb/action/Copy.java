@@ -4,7 +4,6 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Locks;
 import dev.koi.drivers.kit.io.Processes;
-import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.CopyCheck;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.PrivateServer;
@@ -90,9 +89,7 @@ public record Copy(Instance db) {
   }
 
   private void verify(PrivateServer server, Restorer.Result result) {
-    try (Connection session = server.connect()) {
-      new CopyCheck(db, session).run();
-    }
+    server.use(session -> new CopyCheck(db, session).run());
     String time = Instant.ofEpochSecond(result.newestCommit()).toString();
     db.out().line("KOI_NEWEST_COMMIT " + time.replace('T', ' ').replace("Z", "+00"));
   }

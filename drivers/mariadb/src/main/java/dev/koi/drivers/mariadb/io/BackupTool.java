@@ -10,7 +10,6 @@ import dev.koi.drivers.mariadb.plan.Sql;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
@@ -45,7 +44,7 @@ public record BackupTool(Instance db) {
                         "preparing the copy: " + (Processes.ioBytes(pid, "rchar") >> 20) + " MB"))
             .run();
     if (!result.ok()) {
-      throw new Failure("Cannot prepare the copy: " + cause(Text.lines(result.errors())));
+      throw new Failure("Cannot prepare the copy: " + db.keepFailure("mariadb-backup", result));
     }
     deleteTableLinks(copy);
     Disk.list(copy).stream()
@@ -87,12 +86,5 @@ public record BackupTool(Instance db) {
         .flatMap(schema -> Disk.list(schema).stream())
         .filter(file -> Disk.name(file).endsWith(".isl"))
         .forEach(Disk::delete);
-  }
-
-  public static String cause(List<String> log) {
-    return log.stream()
-        .filter(line -> line.toLowerCase(Locale.ROOT).matches(".*(error|failed).*"))
-        .findFirst()
-        .orElse(log.isEmpty() ? "mariadb-backup was killed" : log.getLast());
   }
 }

@@ -98,13 +98,13 @@ public record Cloner(Instance db, Master master) {
           progress.accept("copied " + (received >> 20) + " MB");
         }
       } catch (IOException e) {
-        throw Disk.hasContent(log) ? new IOException(Disk.firstLine(log), e) : e;
+        throw Disk.hasContent(log) ? new IOException(db.keepFailure("mbstream", log), e) : e;
       }
       if (frame.kind() == SealedStream.Kind.FAILED) {
         throw new IOException(UTF_8.decode(frame.bytes()).toString());
       }
       if (Command.exitCode(tool) != 0) {
-        throw new IOException("mbstream failed: " + Disk.firstLine(log));
+        throw new IOException("mbstream failed: " + db.keepFailure("mbstream", log));
       }
     } finally {
       tool.destroyForcibly();

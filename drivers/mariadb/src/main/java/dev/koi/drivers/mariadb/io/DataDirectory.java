@@ -156,10 +156,8 @@ public record DataDirectory(Instance db) {
                 "--force") // even if the host's name has no address
             .run();
     if (!result.ok()) {
-      db.out().line(result.out());
       throw new Failure(
-          "Cannot create a database: "
-              + BackupTool.cause(Text.lines(result.errors() + "\n" + result.out())));
+          "Cannot create a database: " + db.keepFailure("mariadb-install-db", result));
     }
     enrol(fresh, GtidState.EMPTY);
     install(fresh, false);

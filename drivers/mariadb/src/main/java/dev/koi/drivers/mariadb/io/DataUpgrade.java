@@ -4,7 +4,9 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.kit.policy.ProgramLog;
 import dev.koi.drivers.mariadb.facts.DataVersion;
+import dev.koi.drivers.mariadb.facts.ProgramErrors;
 import dev.koi.drivers.mariadb.facts.Version;
 import dev.koi.drivers.mariadb.plan.VersionRules;
 import java.nio.file.Files;
@@ -101,11 +103,12 @@ public record DataUpgrade(Instance db, Path data) {
             .observed(
                 _ -> progress.accept(work + ": " + Processes.cpuMillis(serverPid) / 1000 + " s"))
             .runInto(log);
-    List<String> lines = Text.lines(Disk.read(log));
+    String text = Disk.read(log);
+    ProgramLog output = ProgramErrors.newToolLog().addAll(text);
     Optional<String> cause =
-        succeeded ? VersionRules.failedRebuild(lines) : Optional.of(BackupTool.cause(lines));
+        succeeded ? VersionRules.failedRebuild(Text.lines(text)) : Optional.of(output.cause());
     if (cause.isPresent()) {
-      throw new Failure("%s failed: %s (see %s)".formatted(TOOL, cause.get(), log));
+      throw new Failure(TOOL + " failed: " + db.failureLogs().keep(TOOL, output, cause.get()));
     }
   }
 

@@ -78,7 +78,7 @@ public record Donor(Instance db) {
     }
     try (InputStream in = tool.getInputStream()) {
       stream.sendAll(in, out);
-      return Command.exitCode(tool) == 0 ? "" : BackupTool.cause(Disk.tail(log, 50));
+      return Command.exitCode(tool) == 0 ? "" : db.keepFailure("mariadb-backup", log);
     } finally {
       tool.destroyForcibly();
     }

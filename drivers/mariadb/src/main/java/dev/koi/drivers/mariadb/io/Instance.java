@@ -7,8 +7,11 @@ import dev.koi.drivers.kit.io.Background;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Conditions;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.FailureLogs;
 import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.kit.policy.ProgramLog;
 import dev.koi.drivers.kit.policy.StallWatch;
+import dev.koi.drivers.mariadb.facts.ProgramErrors;
 import dev.koi.drivers.mariadb.plan.Identities;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -79,6 +82,20 @@ public record Instance(Invocation call, Output out) {
   public String groupOption() {
     String group = call.get("KOI_GROUP", "default");
     return group.equals("default") ? "" : " --group " + group;
+  }
+
+  public FailureLogs failureLogs() {
+    return new FailureLogs(call, state(), out);
+  }
+
+  /** Keeps the output of a tool that has failed, and returns its first error. */
+  public String keepFailure(String tool, Command.Result result) {
+    ProgramLog log = ProgramErrors.newToolLog().addAll(result.errors()).addAll(result.out());
+    return failureLogs().keep(tool, log);
+  }
+
+  String keepFailure(String tool, Path log) {
+    return failureLogs().keep(tool, FailureLogs.read(log, 0, ProgramErrors.newToolLog()));
   }
 
   public Conditions conditions() {

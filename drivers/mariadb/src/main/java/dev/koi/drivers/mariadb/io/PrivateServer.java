@@ -1,19 +1,29 @@
 package dev.koi.drivers.mariadb.io;
 
+import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.FailureLogs;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.kit.policy.ProgramLog;
+import dev.koi.drivers.mariadb.facts.ProgramErrors;
 import dev.koi.drivers.mariadb.plan.OptionFile;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** A server without a TCP port, for data that clients must not reach. */
 public final class PrivateServer implements AutoCloseable {
+  private static final String LOG_NAME = "private-server";
+
   private final Process process;
   private final Path socket;
+  private final FailureLogs failureLogs;
+  private final Supplier<ProgramLog> output;
 
   /**
    * Starts it.
@@ -56,8 +66,23 @@ public final class PrivateServer implements AutoCloseable {
     if (upgrade.isDue()) {
       arguments.addAll(DataUpgrade.SERVER_OPTIONS);
     }
+    long earlierBytes = log.toFile().length();
+    failureLogs = db.failureLogs();
+    output = () -> FailureLogs.read(log, earlierBytes, ProgramErrors.newServerLog());
     process = starter.spawn(file, data, arguments, log);
-    starter.await(process.pid(), () -> Disk.hasContent(pidFile), log);
+    starter.await(
+        process.pid(),
+        () -> Disk.hasContent(pidFile),
+        () -> failureLogs.keep(LOG_NAME, output.get()));
+  }
+
+  /** Works in a session, and keeps the server's log if that fails. */
+  public void use(Consumer<Connection> work) {
+    try (Connection session = connect()) {
+      work.accept(session);
+    } catch (Failure e) {
+      throw new Failure(failureLogs.keep(LOG_NAME, output.get(), e.text()), e);
+    }
   }
 
   /** Deletes the data of such a server. An interrupted action may have left it running. */

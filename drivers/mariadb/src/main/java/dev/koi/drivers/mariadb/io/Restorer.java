@@ -5,6 +5,7 @@ import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.DiskGauge;
 import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.kit.policy.ProgramLog;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.plan.OptionFile;
 import dev.koi.drivers.mariadb.plan.RestorePlan;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 
 /** Builds a data directory from a backup and the archived binary logs. It only reads those. */
 public record Restorer(Instance db, RestorePlan plan) {
@@ -59,22 +61,29 @@ public record Restorer(Instance db, RestorePlan plan) {
   public Result restore(Path data, Path work) {
     Consumer<String> progress = db.progress();
     Path backup = new Repository(db).backup(plan.backup().label());
-    new Command(db.call(), "cp", "-R", "--", backup + "/.", data)
-        .observed(
-            pid -> progress.accept("copied " + (Processes.ioBytes(pid, "wchar") >> 20) + " MB"))
-        .run()
-        .orFail("Cannot copy " + backup);
+    Command.Result copied =
+        new Command(db.call(), "cp", "-R", "--", backup + "/.", data)
+            .observed(
+                pid -> progress.accept("copied " + (Processes.ioBytes(pid, "wchar") >> 20) + " MB"))
+            .run();
+    if (!copied.ok()) {
+      ProgramLog log = new ProgramLog(Pattern.compile("cp: (.*)")).addAll(copied.errors());
+      throw new Failure("Cannot copy the backup: " + db.failureLogs().keep("cp", log));
+    }
     Disk.delete(data.resolve("koi_record"));
     List<String> lines = sideOptions(db, work);
     upgrade(lines, data, work);
     Logs logs = new Logs(data);
     Result result = new LogSelection(db, plan, data).writeRelayLog();
     logs.repairRelayLog();
-    try (PrivateServer server = new PrivateServer(db, lines, data, work);
-        Connection session = server.connect()) {
-      session.run("SET GLOBAL gtid_slave_pos = " + Sql.text(plan.backup().state().tips().text()));
-      new Replication(db, session).applyRelayLog(data);
-      session.run("RESET SLAVE ALL");
+    try (PrivateServer server = new PrivateServer(db, lines, data, work)) {
+      String position = Sql.text(plan.backup().state().tips().text());
+      server.use(
+          session -> {
+            session.run("SET GLOBAL gtid_slave_pos = " + position);
+            new Replication(db, session).applyRelayLog(data);
+            session.run("RESET SLAVE ALL");
+          });
     }
     logs.deleteRelayLog();
     return result;

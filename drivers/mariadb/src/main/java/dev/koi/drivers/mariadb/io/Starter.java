@@ -22,6 +22,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Starts the server, always as a read-only standby without a source. */
@@ -46,7 +47,7 @@ public record Starter(Instance db) {
       launch(more);
     }
     long pid = Text.number("the server's pid", db.read(Marker.PID));
-    await(pid, server::isReady, server.log());
+    await(pid, server::isReady, () -> Server.lastError(server.log()));
     try (Connection session = server.connect(600)) {
       Disk.delete(db.file(Marker.STARTING));
       new OwnCertificate(db).createIfUseful(session);
@@ -197,12 +198,12 @@ public record Starter(Instance db) {
     return process;
   }
 
-  void await(long pid, BooleanSupplier isReady, Path log) {
+  void await(long pid, BooleanSupplier isReady, Supplier<String> cause) {
     Consumer<String> progress = db.progress();
     long quietUntil = Time.millis() + 2000;
     while (!isReady.getAsBoolean()) {
       if (!Files.exists(Processes.path(pid, "cwd"))) {
-        throw new Failure("MariaDB did not start: " + Server.lastError(log));
+        throw new Failure("MariaDB did not start: " + cause.get());
       }
       if (Time.millis() > quietUntil) {
         progress.accept("recovery has read " + (Processes.ioBytes(pid, "rchar") >> 20) + " MB");

@@ -1,6 +1,7 @@
 package dev.koi.drivers.postgresql.facts;
 
 import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.policy.ProgramLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -16,7 +17,18 @@ public final class Messages {
       Pattern.compile("startup process .* exited with exit code");
   private static final Pattern COMPLAINT = Pattern.compile("(?:LOG|FATAL):  (.*)");
 
+  /** A session that a start or a stop turns away is not why a server has failed. */
+  private static final Pattern PROGRAM_ERROR =
+      Pattern.compile(
+          "(?:^\\w+: error: |ERROR: (?=\\[)|(?:ERROR|FATAL|PANIC):  "
+              + "(?!the database system is|terminating .* due to administrator))(.*)");
+
   private Messages() {}
+
+  /** An empty log for the server, its tools or pgBackRest. */
+  public static ProgramLog newLog() {
+    return new ProgramLog(PROGRAM_ERROR);
+  }
 
   /** A warning, as at each login, is not the cause of a failure. */
   public static String withoutWarnings(String errors) {

@@ -5,6 +5,7 @@ import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Background;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.policy.ProgramLog;
 import dev.koi.drivers.kit.policy.StallWatch;
 import dev.koi.drivers.postgresql.facts.BackupSet;
 import dev.koi.drivers.postgresql.facts.Json;
@@ -89,16 +90,15 @@ public record Backrest(Instance pg) {
 
   /** Reports its progress, and returns its first error if it fails. */
   Optional<String> work(List<String> arguments) {
-    List<String> errors = new ArrayList<>();
+    ProgramLog log = Messages.newLog();
     StallWatch progress = pg.stallWatch();
     boolean ok =
         command("--log-level-console=detail", "--log-level-stderr=off")
             .addAll(arguments)
             .relay(
                 line -> {
-                  if (line.contains("ERROR: ")) {
-                    errors.add(Text.after(line, "ERROR: "));
-                  } else if (line.contains("WARN: ")) {
+                  log.add(line);
+                  if (line.contains("WARN: ")) {
                     pg.out().line("pgBackRest: " + Text.after(line, "WARN: "));
                   } else if (line.contains(" file ") && line.contains("%)")) {
                     progress.advances(
@@ -107,7 +107,7 @@ public record Backrest(Instance pg) {
                 });
     return ok
         ? Optional.empty()
-        : Optional.of(errors.isEmpty() ? "pgbackrest failed" : errors.getFirst());
+        : Optional.of(pg.failureLogs().keep("pgbackrest-" + arguments.getFirst(), log));
   }
 
   /** Without a file of the service, pgBackRest reads those of the machine. */

@@ -151,7 +151,7 @@ public final class Cloner {
     }
     // The backup's checkpoint would give up a slot that is far behind. A new one begins with it.
     master.dropSlot();
-    Optional<String> error = CopyTool.run(pg, copy);
+    Optional<String> error = CopyTool.run(pg, "pg_basebackup", copy);
     if (error.isPresent()) {
       wal.ifPresent(Disk::deleteTree);
       throw new Failure("Cannot clone the database of " + master.name() + ": " + error.get());

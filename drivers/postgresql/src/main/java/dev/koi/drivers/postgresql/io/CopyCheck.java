@@ -3,13 +3,13 @@ package dev.koi.drivers.postgresql.io;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.policy.ProgramLog;
+import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Postmaster;
 import dev.koi.drivers.postgresql.plan.CopyRules;
 import dev.koi.drivers.postgresql.plan.SettingsText;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 
 /** Checks the tables and indexes of a restored copy, and asks it the user's query. */
 public record CopyCheck(Instance pg, Postmaster server) {
@@ -19,19 +19,18 @@ public record CopyCheck(Instance pg, Postmaster server) {
     if (!Files.isExecutable(program)) {
       throw new Failure(program + " is missing. Install PostgreSQL's package contrib.");
     }
-    List<String> first = new ArrayList<>();
+    ProgramLog log = Messages.newLog();
     boolean sound =
         pg.tool("pg_amcheck", "--all", "--install-missing", "--no-password")
             .add("--host", server.socket(), "--port", server.port())
             .with("PGOPTIONS", Psql.writableOptions(pg))
-            .relay(
-                line -> {
-                  if (first.size() < 2) {
-                    first.add(line.strip());
-                  }
-                });
+            .relay(log::add);
     if (!sound) {
-      throw new Failure("pg_amcheck rejects the restored data: " + String.join(" ", first));
+      // A finding has the relation in one line, and the damage in the next.
+      String first = String.join(" ", log.text().lines().limit(2).map(String::strip).toList());
+      throw new Failure(
+          "pg_amcheck rejects the restored data: "
+              + pg.failureLogs().keep("pg_amcheck", log, first));
     }
     if (pg.call().has("KOI_DRILL_QUERY")) {
       query(pg.call().get("KOI_DRILL_DATABASE", "postgres"));

@@ -4,8 +4,10 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.FailureLogs;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.kit.policy.ProgramLog;
 import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Postmaster;
 import dev.koi.drivers.postgresql.plan.SettingsText;
@@ -129,7 +131,9 @@ public record CopyFolder(Instance pg) {
     Process server = command.without("PGOPTIONS").without("PGDATA").startInto(log);
     while (!Server.lockFileIn(data()).isReady()) {
       if (!server.isAlive()) {
-        throw new Failure("The copy's server does not start:\n" + Text.ofLines(Disk.tail(log, 5)));
+        ProgramLog output = FailureLogs.read(log, 0, Messages.newLog());
+        throw new Failure(
+            "The copy's server does not start: " + pg.failureLogs().keep("copy", output));
       }
       Time.sleep(50);
     }

@@ -1,9 +1,8 @@
 package dev.koi.drivers.postgresql.io;
 
-import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
-import java.util.ArrayList;
-import java.util.List;
+import dev.koi.drivers.kit.policy.ProgramLog;
+import dev.koi.drivers.postgresql.facts.Messages;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -14,9 +13,9 @@ final class CopyTool {
 
   private CopyTool() {}
 
-  /** Returns its last error if it fails. */
-  static Optional<String> run(Instance pg, Command tool) {
-    List<String> errors = new ArrayList<>(List.of("it gave no cause"));
+  /** Returns its first error if it fails. */
+  static Optional<String> run(Instance pg, String name, Command tool) {
+    ProgramLog log = Messages.newLog();
     boolean ok =
         tool.add("--progress")
             .with("PGOPTIONS", Psql.writableOptions(pg))
@@ -25,13 +24,11 @@ final class CopyTool {
                   Matcher progress = PROGRESS.matcher(line);
                   if (progress.lookingAt()) {
                     pg.out().progress("copied " + progress.group(1));
-                  } else if (line.contains(": error: ")) {
-                    errors.add(Text.after(line, ": error: "));
-                    pg.out().line(errors.getLast());
                   } else {
+                    log.add(line);
                     pg.out().line(line);
                   }
                 });
-    return ok ? Optional.empty() : Optional.of(errors.getLast());
+    return ok ? Optional.empty() : Optional.of(pg.failureLogs().keep(name, log));
   }
 }

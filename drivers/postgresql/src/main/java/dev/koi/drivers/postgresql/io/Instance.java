@@ -8,6 +8,7 @@ import dev.koi.drivers.kit.io.Background;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Conditions;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.FailureLogs;
 import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.kit.policy.StallWatch;
 import dev.koi.drivers.postgresql.plan.Parameters;
@@ -106,6 +107,10 @@ public record Instance(Invocation call, Output out) {
       throw new Failure("The replication password in " + file + " is missing.");
     }
     return password;
+  }
+
+  public FailureLogs failureLogs() {
+    return new FailureLogs(call, state(), out);
   }
 
   public Conditions conditions() {

@@ -4,10 +4,14 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.FailureLogs;
+import dev.koi.drivers.kit.policy.ProgramLog;
 import dev.koi.drivers.postgresql.facts.ControlData;
+import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.plan.SettingsText;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -91,9 +95,9 @@ final class PgUpgrade implements AutoCloseable {
     settings.addAll(List.of("port=" + old.parameters().port(), "fsync=off", "autovacuum=off"));
     SideServer server = new SideServer(pg, directory, log, settings);
     if (!server.awaitReady(10, () -> {})) {
-      throw new Failure(
-          "%s does not start with the present settings: %s"
-              .formatted(pg.postgres(), startErrors(Disk.read(log))));
+      ProgramLog output = FailureLogs.read(log, 0, Messages.newLog());
+      String cause = old.failureLogs().keep("upgrade-server", output, startErrors(output.text()));
+      throw new Failure(pg.postgres() + " does not start with the present settings: " + cause);
     }
     return server;
   }
@@ -163,27 +167,31 @@ final class PgUpgrade implements AutoCloseable {
         .collect(Collectors.joining(" "));
   }
 
-  /** Its output names files that are deleted with the directory, so their content is added. */
-  private static String cause(Command.Result result, Path output) {
-    List<String> lines = new ArrayList<>();
+  /** Its output names files that are deleted with the directory, so their content is kept. */
+  private String cause(Command.Result result, Path output) {
+    ProgramLog log = Messages.newLog().addAll(result.out()).addAll(result.errors());
+    List<String> parts = new ArrayList<>();
     for (Path run : Disk.list(output)) {
+      List<Path> files = new ArrayList<>();
       for (Path list : Disk.list(run)) {
         if (list.toString().endsWith(".txt")) {
-          Text.lines(Disk.read(list)).stream().limit(6).forEach(lines::add);
+          Text.lines(Disk.read(list)).stream().limit(6).forEach(parts::add);
+          files.add(list);
         }
       }
-      for (Path log : Disk.list(run.resolve("log"))) {
-        Disk.tail(log, 30).stream()
-            .filter(line -> Text.containsAny(line, "ERROR:", "FATAL:", "PANIC:"))
-            .limit(1)
-            .forEach(lines::add);
+      // One job's failure ends the parallel ones, and only the server's log has their order.
+      Disk.list(run.resolve("log")).stream()
+          .sorted(Comparator.comparing(file -> !file.endsWith("pg_upgrade_server.log")))
+          .forEach(files::add);
+      for (Path file : files) {
+        log.add("==> " + Disk.name(file) + " <==");
+        FailureLogs.read(file, 0, log);
       }
     }
     String said = result.out().replaceFirst("(?s)^.* ok\n", "") + " " + result.errors();
-    return cut(
-        (String.join(" ", lines) + " " + said.replaceAll("\\S*pg_upgrade_output\\S*", ""))
-            .strip()
-            .replaceAll("\\s+", " "));
+    parts.add(log.firstError().orElse(said.replaceAll("\\S*pg_upgrade_output\\S*", "(the log)")));
+    String cause = cut(String.join(" ", parts).strip().replaceAll("\\s+", " "));
+    return old.failureLogs().keep("pg_upgrade", log, cause);
   }
 
   private static String cut(String text) {

@@ -4,8 +4,11 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.FailureLogs;
+import dev.koi.drivers.kit.policy.ProgramLog;
 import dev.koi.drivers.kit.policy.StallWatch;
 import dev.koi.drivers.postgresql.facts.ControlData;
+import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Position;
 import dev.koi.drivers.postgresql.plan.RestorePlan;
 import dev.koi.drivers.postgresql.plan.RestoreTarget;
@@ -67,11 +70,9 @@ public record Recovery(
       }
     }
     String last =
-        highest(RESTORED)
-            .orElseThrow(
-                () -> new Failure("The recovery took no WAL from the archive. See " + log() + "."));
+        highest(RESTORED).orElseThrow(() -> failure("The recovery took no WAL from the archive."));
     if (plan.endedAtGap(last, control.segments())) {
-      throw new Failure(
+      throw failure(
           "The archive has a gap after the segment %s. Give a time before %s."
               .formatted(last, lastCommit().orElse("that")));
     }
@@ -144,10 +145,16 @@ public record Recovery(
         .anyMatch(
             cause ->
                 cause.contains("recovery ended before configured recovery target was reached"))) {
-      return new Failure(plan.explainMiss(lastCommit()));
+      return failure(plan.explainMiss(lastCommit()));
     }
-    return new Failure(
-        "The recovery failed%s. See %s."
-            .formatted(logged(FATAL).findFirst().map(cause -> ": " + cause).orElse(""), log()));
+    return new Failure("The recovery failed: " + source.failureLogs().keep(name, output()));
+  }
+
+  private Failure failure(String cause) {
+    return new Failure(source.failureLogs().keep(name, output(), cause));
+  }
+
+  private ProgramLog output() {
+    return FailureLogs.read(log(), 0, Messages.newLog());
   }
 }

@@ -3,6 +3,7 @@ package dev.koi.drivers.postgresql.io;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.FailureLogs;
 import dev.koi.drivers.postgresql.facts.BackupSet;
 import dev.koi.drivers.postgresql.facts.Repositories;
 import dev.koi.drivers.postgresql.facts.RepositoryFacts.Stanza;
@@ -167,6 +168,10 @@ public final class RestoreSource {
     RestorePlan other = plan();
     pg.out().line(explain(other));
     return restoreFiles(other.withLastSegment(plan.lastSegment()), into, makeRoom, place);
+  }
+
+  FailureLogs failureLogs() {
+    return pg.failureLogs();
   }
 
   String fetchCommand(Path directory) {

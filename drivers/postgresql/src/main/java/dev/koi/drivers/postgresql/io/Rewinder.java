@@ -70,6 +70,7 @@ public final class Rewinder {
       Optional<String> error =
           CopyTool.run(
               pg,
+              "pg_rewind",
               pg.tool("pg_rewind", "-D", pg.data(), "--no-ensure-shutdown")
                   .add("--source-server=" + master.conninfo() + " dbname=postgres"));
       // It makes its only connection before it opens a file.
