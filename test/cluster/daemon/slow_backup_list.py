@@ -37,7 +37,9 @@ class BackupListTest(unittest.TestCase):
         repository = {
             "name": "vault",
             "problem": None,
-            "periods": [{"from": "2026-03-14T02:00:10Z", "to": "2026-03-14T09:31:02Z"}],
+            "periods": [
+                {"from": "2026-03-14T02:00:10Z", "to": "2026-03-14T09:31:02Z", "earlierVersion": None}
+            ],
             "backups": [backup | {"bytes": 7340032, "position": "12"}],
             "omitted": 0,
         }

@@ -54,6 +54,19 @@ class BackupTest(ScriptsCase):
         a.promote()
         a.await_rows("1 2 3")
 
+    def test_failed_copy_keeps_the_log_of_its_server(self) -> None:
+        a = self.a
+        self.form()
+        a.status(a)
+        a.run("./backup")
+        (file,) = self.backups.glob("backups/*/ibdata1")
+        file.write_bytes(b"damaged" * 10000)
+        said = a.run("./copy", code=1, KOI_COPY="create", KOI_RESTORE_TO="latest")
+        log = a.state / "failed/private-server.log"
+        self.assertIn(str(log), said)
+        self.assertIn(re.findall(r"\[ERROR\] (.*)", log.read_text())[0], said)
+        self.assertFalse((a.state / "copy").exists())
+
     def test_copy_has_its_own_file_of_a_table_with_a_data_directory(self):
         a, outside = self.a, self.b.data
         self.form()

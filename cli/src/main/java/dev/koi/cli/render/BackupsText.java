@@ -31,9 +31,11 @@ public final class BackupsText {
         out.append(name + " cannot restore any time: its archive lacks what the backups need.\n");
       }
       for (BackupsView.Period period : repository.periods()) {
+        String version = period.earlierVersion();
+        String limit = version == null ? "" : " (version " + version + ", by `koi replica copy`)";
         out.append(
-            "%s can restore from %s to %s\n"
-                .formatted(name, time(period.from(), zone), time(period.to(), zone)));
+            "%s can restore from %s to %s%s\n"
+                .formatted(name, time(period.from(), zone), time(period.to(), zone), limit));
       }
       Table table = new Table(List.of("BACKUP", "TYPE", "ENDED", "SIZE", "POSITION"));
       for (BackupsView.Backup backup : repository.backups()) {

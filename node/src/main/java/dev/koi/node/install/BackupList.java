@@ -69,9 +69,10 @@ final class BackupList {
     List<BackupsView.Period> periods = new ArrayList<>();
     List<BackupsView.Backup> backups = new ArrayList<>();
     for (String line : lines) {
-      if (line.matches("KOI_PERIOD \\d{1,11} \\d{1,11}")) {
+      if (line.matches("KOI_PERIOD \\d{1,11} \\d{1,11}( [\\w.]{1,20})?")) {
         String[] words = line.split(" ", -1);
-        periods.add(new BackupsView.Period(time(words[1]), time(words[2])));
+        String version = words.length > 3 ? words[3] : null;
+        periods.add(new BackupsView.Period(time(words[1]), time(words[2]), version));
       } else if (line.matches("KOI_BACKUP_SET \\S+ \\S+ \\d{1,11} \\d{1,18} \\S+")) {
         String[] words = line.split(" ", -1);
         backups.add(

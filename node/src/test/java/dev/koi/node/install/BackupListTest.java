@@ -26,6 +26,7 @@ class BackupListTest {
             "KOI_PROBLEM it is down",
             "KOI_REPOSITORY far",
             "KOI_BACKUP_SET F full 5 7 0/9",
+            "KOI_PERIOD 2 3 17",
             "KOI_PERIOD 6 8");
     assertThat(BackupList.parse(lines))
         .containsExactly(
@@ -33,7 +34,11 @@ class BackupListTest {
             new BackupsView.Repository(
                 "far",
                 null,
-                List.of(new BackupsView.Period(Instant.ofEpochSecond(6), Instant.ofEpochSecond(8))),
+                List.of(
+                    new BackupsView.Period(
+                        Instant.ofEpochSecond(2), Instant.ofEpochSecond(3), "17"),
+                    new BackupsView.Period(
+                        Instant.ofEpochSecond(6), Instant.ofEpochSecond(8), null)),
                 List.of(new BackupsView.Backup("F", "full", Instant.ofEpochSecond(5), 7, "0/9")),
                 0));
   }

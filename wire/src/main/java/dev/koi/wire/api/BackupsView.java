@@ -34,8 +34,12 @@ public record BackupsView(int version, String group, String node, List<Repositor
     }
   }
 
-  /** From the end of a backup until the last change after it reached the repository. */
-  public record Period(Instant from, Instant to) {}
+  /**
+   * From the end of a backup until the last change after it reached the repository.
+   *
+   * @param earlierVersion the database's version then, if only a copy can restore it; else null
+   */
+  public record Period(Instant from, Instant to, @Nullable String earlierVersion) {}
 
   /**
    * One backup.

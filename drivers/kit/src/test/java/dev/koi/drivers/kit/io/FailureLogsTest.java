@@ -32,8 +32,7 @@ class FailureLogsTest {
     String noise = ("€".repeat(3000) + "\n").repeat(200);
     ProgramLog log = log("begin\n" + noise + "a\nERROR: first\nb\n" + noise + "ERROR: second");
     Path file = state.resolve("failed/tool.log");
-    assertThat(logs(state, "create").keep("tool", log))
-        .isEqualTo("first (see " + file + ")");
+    assertThat(logs(state, "create").keep("tool", log)).isEqualTo("first (see " + file + ")");
     assertThat(Disk.read(file)).startsWith("begin\n").contains("a\nERROR: first\nb\n", "left out");
     assertThat(Files.size(file)).isLessThan(1_000_000);
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
@@ -55,8 +54,7 @@ class FailureLogsTest {
   @Test
   void thePathOfALongCauseComesFirst(@TempDir Path state) {
     String cause = "x".repeat(190);
-    assertThat(logs(state, "create").keep("tool", log("ERROR: " + cause)))
-        .isEqualTo(cause);
+    assertThat(logs(state, "create").keep("tool", log("ERROR: " + cause))).isEqualTo(cause);
     assertThat(printed).containsExactly("The log is in " + state + "/failed/tool.log.");
     assertThat(logs(state, "verify").keep("tool", log(""), cause))
         .isEqualTo("(see " + state + "/failed/tool.log) " + cause);

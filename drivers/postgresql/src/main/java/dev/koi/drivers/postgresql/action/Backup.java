@@ -14,6 +14,7 @@ import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.Repository;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.ServerLog;
+import dev.koi.drivers.postgresql.plan.EarlierVersions;
 import dev.koi.drivers.postgresql.plan.RepositoryRules;
 import dev.koi.drivers.postgresql.plan.RestorePlanner;
 import java.time.Instant;
@@ -97,7 +98,7 @@ public record Backup(Instance pg) {
                 || RestorePlanner.isFullBackupDue(
                     stanza.backups(), pg.call().number("FULL_BACKUP_DAYS", 7), now);
         yield new Backrest(pg)
-            .backUp(stanza.repository(), full)
+            .backUp(stanza.repository(), full, EarlierVersions.postponesExpiry(stanza, full))
             .map(RepositoryRules::explainBackupError)
             .or(() -> completeHistory(stanza));
       }

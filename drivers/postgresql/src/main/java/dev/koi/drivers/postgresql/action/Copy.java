@@ -12,6 +12,7 @@ import dev.koi.drivers.postgresql.facts.Postmaster;
 import dev.koi.drivers.postgresql.io.Configuration;
 import dev.koi.drivers.postgresql.io.CopyCheck;
 import dev.koi.drivers.postgresql.io.CopyFolder;
+import dev.koi.drivers.postgresql.io.Installation;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Recovery;
 import dev.koi.drivers.postgresql.io.RestoreSource;
@@ -104,15 +105,20 @@ public final class Copy {
     String sockets = copy.sockets();
     long port = port(sockets);
     RestoreSource source = new RestoreSource(pg);
-    RestorePlan plan = source.plan();
+    boolean drills = pg.call().get("KOI_COPY").equals("verify");
+    RestorePlan plan = drills ? source.planForService() : source.plan();
+    Path program = new Installation(pg).programFor(source.version());
     source.tablespaces(plan.backup());
     requireRoom(parent, plan.backup());
     pg.out().line(source.explain(plan));
+    if (!program.equals(pg.postgres())) {
+      pg.out().line("It is of PostgreSQL %d, and runs %s.".formatted(source.version(), program));
+    }
     if (started == null) {
       return;
     }
     try {
-      restore(source, plan, parent, sockets, port, started);
+      restore(source, plan, program, parent, sockets, port, started);
     } catch (RuntimeException e) {
       copy.remove();
       throw e;
@@ -156,6 +162,7 @@ public final class Copy {
   private void restore(
       RestoreSource source,
       RestorePlan wanted,
+      Path program,
       Path parent,
       String sockets,
       long port,
@@ -170,7 +177,8 @@ public final class Copy {
               requireRoom(parent, backup);
             },
             (oid, _) -> copy.path().resolve("tablespace-" + oid));
-    Recovery recovery = new Recovery(pg, copy.data(), "copy", source, plan);
+    Instance runner = program.equals(pg.postgres()) ? pg : copy.withOtherVersion(program);
+    Recovery recovery = new Recovery(runner, copy.data(), "copy", source, plan);
     String prepared = recovery.preparedTransactions();
     boolean isNode =
         Files.exists(new Configuration(pg).mainFile()); // koi has started a server here
@@ -178,13 +186,13 @@ public final class Copy {
       recovery.run(isNode, () -> keepRoom(parent.toFile()));
     } finally {
       if (!isNode) {
-        copy.collectTablespaces();
+        copy.collectTablespaces(source.version());
       }
     }
     List<String> settings =
         new ArrayList<>(CopyRules.settings(copy.path().toString(), port, sockets));
     settings.add(prepared);
-    started.accept(copy.start(settings), recovery.lastCommit());
+    started.accept(copy.start(runner, settings), recovery.lastCommit());
   }
 
   private void announce(Postmaster server, Optional<String> lastCommit) {

@@ -28,17 +28,22 @@ public record ListBackups(Instance pg) {
       case RepositoryFacts.Missing _ ->
           lines.add(problem("it has no stanza " + pg.parameters().stanza()));
       case RepositoryFacts.Stanza stanza -> {
-        stanza.backups().forEach(backup -> lines.add(line(backup)));
-        try {
-          new Repository(pg)
-              .periods(stanza)
-              .forEach(period -> lines.add("KOI_PERIOD " + period.from() + " " + period.to()));
-        } catch (Failure e) {
-          lines.add(problem(e.text()));
-        }
+        stanza.earlier().forEach(each -> describe(each, " " + each.version(), lines));
+        describe(stanza, "", lines);
       }
     }
     return lines;
+  }
+
+  private void describe(RepositoryFacts.Stanza database, String suffix, List<String> lines) {
+    database.backups().forEach(backup -> lines.add(line(backup)));
+    try {
+      new Repository(pg)
+          .periods(database)
+          .forEach(period -> lines.add("KOI_PERIOD " + period.from() + " " + period.to() + suffix));
+    } catch (Failure e) {
+      lines.add(problem(e.text()));
+    }
   }
 
   private static String problem(String cause) {

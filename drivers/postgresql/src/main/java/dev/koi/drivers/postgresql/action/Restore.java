@@ -57,7 +57,7 @@ public final class Restore {
   }
 
   private void check(RestoreSource source) {
-    RestorePlan plan = source.plan();
+    RestorePlan plan = source.planForService();
     requireRoom(plan.backup(), source.tablespaces(plan.backup()));
     pg.out().line(source.explain(plan));
     if (pg.parameters().writesToStanza() && !source.isOfLocalDatabase()) {
@@ -97,7 +97,7 @@ public final class Restore {
   }
 
   private void recover(RestoreSource source) {
-    RestorePlan plan = source.plan();
+    RestorePlan plan = source.planForService();
     try {
       plan = archiveLatestWrites(plan, source.archivingTimeline());
       plan = restoreFiles(source, plan);

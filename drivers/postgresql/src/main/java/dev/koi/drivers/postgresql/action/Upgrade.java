@@ -8,6 +8,7 @@ import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.postgresql.io.Collations;
 import dev.koi.drivers.postgresql.io.Conversion;
 import dev.koi.drivers.postgresql.io.DataDirectory;
+import dev.koi.drivers.postgresql.io.Installation;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.Rehearsal;
@@ -51,8 +52,14 @@ public record Upgrade(Instance pg) {
     return Long.parseLong(to);
   }
 
+  /** The version of the data. pg_upgrade needs its programs too. */
+  private long present() {
+    new Installation(pg).requireMatch();
+    return pg.programVersion();
+  }
+
   private Successor successor() {
-    long from = pg.programVersion();
+    long from = present();
     if (wanted() <= from) {
       throw new Failure("PostgreSQL cannot go from version %d to %d.".formatted(from, wanted()));
     }
@@ -68,7 +75,7 @@ public record Upgrade(Instance pg) {
   }
 
   private void describe() {
-    long from = pg.programVersion();
+    long from = present();
     if (wanted() != from) {
       successor().parameters().forEach(parameter -> pg.out().line("KOI_PARAMETER " + parameter));
     }
@@ -102,6 +109,13 @@ public record Upgrade(Instance pg) {
       }
     }
     facts.forEach(fact -> UpgradeRules.warning(fact, converts()).ifPresent(pg.out()::line));
+    if (converts() && pg.parameters().writesToStanza()) {
+      pg.out()
+          .line(
+              "afterwards only `koi replica copy` restores earlier times, and it needs the packages"
+                  + " of version "
+                  + successor.from());
+    }
     if (Files.isSymbolicLink(pg.data("pg_wal")) && !pg.call().has("WAL_DIR")) {
       pg.out().line("the WAL moves into the data directory, unless you first set wal_dir");
     }

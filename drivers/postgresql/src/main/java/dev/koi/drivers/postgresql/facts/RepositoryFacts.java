@@ -19,6 +19,7 @@ public sealed interface RepositoryFacts {
    *
    * @param lastSegment the highest one in the archive; empty if there is none
    * @param backups the oldest first
+   * @param earlier the databases before each major upgrade that still have backups, likewise
    */
   record Stanza(
       long repository,
@@ -26,7 +27,8 @@ public sealed interface RepositoryFacts {
       long version,
       String archiveId,
       String lastSegment,
-      List<BackupSet> backups)
+      List<BackupSet> backups,
+      List<Stanza> earlier)
       implements RepositoryFacts {}
 
   /** Reads the output of {@code pgbackrest info} for the repository with this number. */
@@ -42,9 +44,17 @@ public sealed interface RepositoryFacts {
     if (databases.isEmpty()) {
       return new Missing();
     }
-    Json database = databases.getLast();
+    List<Stanza> earlier =
+        databases.subList(0, databases.size() - 1).stream()
+            .map(each -> database(stanza, key, each, List.of()))
+            .filter(each -> !each.backups().isEmpty())
+            .toList();
+    return database(stanza, key, databases.getLast(), earlier);
+  }
+
+  private static Stanza database(Json stanza, long key, Json database, List<Stanza> earlier) {
     long id = database.number("id");
-    Predicate<Json> isCurrent =
+    Predicate<Json> isOwn =
         each -> each.number("database", "id") == id && each.number("database", "repo-key") == key;
     String version = database.at("version").text();
     return new Stanza(
@@ -53,14 +63,15 @@ public sealed interface RepositoryFacts {
         Text.number("the stanza's version", Text.before(version, ".")),
         version + "-" + id,
         stanza.at("archive").items().stream()
-            .filter(isCurrent)
+            .filter(isOwn)
             .map(each -> each.at("max").text())
             .findFirst()
             .orElse(""),
         stanza.at("backup").items().stream()
-            .filter(isCurrent)
+            .filter(isOwn)
             .flatMap(each -> BackupSet.parse(each).stream())
-            .toList());
+            .toList(),
+        earlier);
   }
 
   private static Json stanzaIn(String info) {

@@ -288,9 +288,13 @@ public record Backrest(Instance pg) {
   }
 
   /** Returns the error if it fails. */
-  public Optional<String> backUp(long repository, boolean full) {
-    return work(
-        List.of("backup", in(repository), full ? "--type=full" : "--type=incr", "--start-fast"));
+  public Optional<String> backUp(long repository, boolean full, boolean keepsAll) {
+    List<String> arguments = new ArrayList<>(List.of("backup", in(repository), "--start-fast"));
+    arguments.add(full ? "--type=full" : "--type=incr");
+    if (keepsAll) {
+      arguments.add("--no-expire-auto");
+    }
+    return work(arguments);
   }
 
   /**

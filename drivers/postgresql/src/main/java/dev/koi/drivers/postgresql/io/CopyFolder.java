@@ -10,6 +10,7 @@ import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.kit.policy.ProgramLog;
 import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Postmaster;
+import dev.koi.drivers.postgresql.plan.CopyRules;
 import dev.koi.drivers.postgresql.plan.SettingsText;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -17,6 +18,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 
 /**
  * The folder with all of a restored copy, and its server. It is {@code DATA.koi/copy}, or that is a
@@ -65,8 +67,8 @@ public record CopyFolder(Instance pg) {
   }
 
   /** Moves in the tablespaces that a recovery has created in their original folders. */
-  public void collectTablespaces() {
-    String version = "PG_" + pg.programVersion() + "_";
+  public void collectTablespaces(long major) {
+    String version = "PG_" + major + "_";
     for (Path link : Disk.list(data().resolve("pg_tblspc"))) {
       Path folder = Disk.linkTarget(link).orElse(path());
       if (!Disk.real(link.resolveSibling(folder)).startsWith(Disk.real(path()))) {
@@ -87,16 +89,44 @@ public record CopyFolder(Instance pg) {
     if (pg.call().has("SOCKET_DIR")) {
       return "\"" + pg.call().get("SOCKET_DIR") + "\"";
     }
+    String folders = serviceSetting("unix_socket_directories");
+    return folders.isBlank() ? "/tmp" : folders;
+  }
+
+  /**
+   * The restored data as an instance of its own. A server refuses the settings that its version
+   * does not know, so it gets only a few of the service's.
+   */
+  public Instance withOtherVersion(Path program) {
+    Instance other =
+        pg.with(
+            Map.of(
+                "POSTGRES", program.toString(),
+                "PGDATA", data().toString(),
+                "CONFIG_DIR", path().toString(),
+                "KOI_SETTINGS", "",
+                "LOGICAL_SLOTS", ""));
+    Disk.makeFolder(other.state());
+    Disk.write(
+        other.config("postgresql.conf"),
+        Text.ofLines(
+            CopyRules.SETTINGS_FOR_ANY_VERSION.stream()
+                .map(name -> SettingsText.line(name, serviceSetting(name)))
+                .toList()));
+    return other;
+  }
+
+  private String serviceSetting(String name) {
     Path file = pg.state("copy.conf");
     Configuration configuration = new Configuration(pg);
     configuration.writeMain(file);
-    Command.Result result = probe(pg, pg.state(), file, "unix_socket_directories");
+    Command.Result result = probe(pg, pg.state(), file, name);
     Disk.delete(file);
     if (!result.ok()) {
       throw new Failure(
           "PostgreSQL rejects its configuration: " + Messages.configurationError(result.errors()));
     }
-    return result.out().isBlank() ? "/tmp" : result.out();
+    return result.out();
   }
 
   /** Works on a machine that lacks the service's data directory. */
@@ -110,7 +140,7 @@ public record CopyFolder(Instance pg) {
    * The settings are in its files too, for a start by hand. On the command line they also override
    * ALTER SYSTEM. The server gets a session of its own, so it outlives the script.
    */
-  public Postmaster start(List<String> settings) {
+  public Postmaster start(Instance runner, List<String> settings) {
     String lines =
         Text.ofLines(
             settings.stream()
@@ -119,13 +149,13 @@ public record CopyFolder(Instance pg) {
     // Debian's postgresql.conf, which this one includes, names production's data directory.
     Disk.write(
         data().resolve("postgresql.conf"),
-        new Configuration(pg).text().mainFile()
+        new Configuration(runner).text().mainFile()
             + lines
             + SettingsText.line("data_directory", data())
             + "\n");
     Disk.append(data().resolve("postgresql.auto.conf"), "\n" + lines);
     Disk.write(path().resolve("pg_hba.conf"), "local all \"" + Processes.user() + "\" peer\n");
-    Command command = new Command(pg.call(), "setsid", pg.postgres(), "-D", data());
+    Command command = new Command(pg.call(), "setsid", runner.postgres(), "-D", data());
     settings.forEach(setting -> command.add("-c", setting));
     Path log = path().resolve("server.log");
     Process server = command.without("PGOPTIONS").without("PGDATA").startInto(log);
@@ -139,11 +169,12 @@ public record CopyFolder(Instance pg) {
     }
     Postmaster postmaster = Server.lockFileIn(data());
     detachSubscriptions(
+        runner,
         "host=%s port=%s".formatted(SettingsText.quote(postmaster.socket()), postmaster.port()));
     return postmaster;
   }
 
-  private void detachSubscriptions(String conninfo) {
+  private static void detachSubscriptions(Instance pg, String conninfo) {
     String failure = "Cannot detach the copy's subscriptions";
     String databases =
         new Psql(pg, conninfo)

@@ -145,7 +145,7 @@ public record Recovery(
         .anyMatch(
             cause ->
                 cause.contains("recovery ended before configured recovery target was reached"))) {
-      return failure(plan.explainMiss(lastCommit()));
+      return failure(plan.explainMiss(lastCommit(), source.isBeforeUpgrade()));
     }
     return new Failure("The recovery failed: " + source.failureLogs().keep(name, output()));
   }

@@ -9,6 +9,8 @@ import dev.koi.drivers.postgresql.facts.Repositories;
 import dev.koi.drivers.postgresql.facts.RepositoryFacts.Stanza;
 import dev.koi.drivers.postgresql.facts.ServerPosition;
 import dev.koi.drivers.postgresql.facts.TimelineHistory;
+import dev.koi.drivers.postgresql.plan.ArchiveTimelines;
+import dev.koi.drivers.postgresql.plan.EarlierVersions;
 import dev.koi.drivers.postgresql.plan.RepositoryRules;
 import dev.koi.drivers.postgresql.plan.RestorePlan;
 import dev.koi.drivers.postgresql.plan.RestorePlanner;
@@ -29,9 +31,11 @@ public final class RestoreSource {
   private final Repositories found;
   private final List<Stanza> stanzas;
   private final String localSystemId;
+  private final RestoreTarget target;
+  private final boolean isBeforeUpgrade;
   private final List<BackupSet> backups = new ArrayList<>();
 
-  /** Reads the repositories, and fails if they have no backup for this node's server program. */
+  /** Reads the repositories, and fails if they have no backup. */
   public RestoreSource(Instance pg) {
     if (!pg.parameters().hasStanza()) {
       throw new Failure(
@@ -42,15 +46,43 @@ public final class RestoreSource {
     backrest.requireValidConfig();
     found = backrest.readAll();
     localSystemId = localSystemId(pg);
-    stanzas = RepositoryRules.sources(found, pg.parameters().stanza(), localSystemId);
+    target = RestoreTarget.parse(pg.call().require("KOI_RESTORE_TO"));
+    List<Stanza> earlier =
+        EarlierVersions.sources(found.stanzas(), target, pg.call().get("KOI_RESTORE_BACKUP"));
+    isBeforeUpgrade = !earlier.isEmpty();
+    stanzas =
+        isBeforeUpgrade
+            ? earlier
+            : RepositoryRules.sources(found, pg.parameters().stanza(), localSystemId);
     found.failures().forEach(cause -> pg.out().line("Going on without " + cause));
-    long version = pg.programVersion();
-    if (stanzas.getFirst().version() != version) {
+    stanzas.forEach(stanza -> backups.addAll(stanza.backups()));
+  }
+
+  /** The major version that has written the backups. */
+  public long version() {
+    return stanzas.getFirst().version();
+  }
+
+  boolean isBeforeUpgrade() {
+    return isBeforeUpgrade;
+  }
+
+  /** Like {@link #plan}, but fails unless the service itself could run on the result. */
+  public RestorePlan planForService() {
+    RestorePlan plan = plan();
+    long program = pg.programVersion();
+    String copy = "\n`koi replica copy` with the same target restores it beside the database.";
+    if (isBeforeUpgrade && (version() != program || pg.parameters().writesToStanza())) {
+      throw new Failure(
+          "That data is of PostgreSQL %d before an upgrade, and cannot replace the database.%s"
+              .formatted(version(), copy));
+    }
+    if (version() != program) {
       throw new Failure(
           "The backups are of PostgreSQL %d, and %s is version %d."
-              .formatted(stanzas.getFirst().version(), pg.postgres(), version));
+              .formatted(version(), pg.postgres(), program));
     }
-    stanzas.forEach(stanza -> backups.addAll(stanza.backups()));
+    return plan;
   }
 
   private static String localSystemId(Instance pg) {
@@ -102,12 +134,17 @@ public final class RestoreSource {
   public RestorePlan plan() {
     RestorePlanner.Request request =
         new RestorePlanner.Request(
-            RestoreTarget.parse(pg.call().require("KOI_RESTORE_TO")),
+            target,
             pg.call().get("KOI_RESTORE_BACKUP"),
             pg.call().number("KOI_RESTORE_TIMELINE", 0),
             runningTimeline(),
             Instant.now().getEpochSecond());
-    return RestorePlanner.plan(request, backups, new Repository(pg).timelines(stanzas));
+    ArchiveTimelines archive = new Repository(pg).timelines(stanzas);
+    RestorePlan plan = RestorePlanner.plan(request, backups, archive);
+    if (isBeforeUpgrade) {
+      EarlierVersions.requireWithinArchive(plan, archive, version());
+    }
+    return plan;
   }
 
   public String explain(RestorePlan plan) {
@@ -120,6 +157,9 @@ public final class RestoreSource {
    */
   public Map<String, Path> tablespaces(BackupSet backup) {
     Map<String, Path> folders = backrest.tablespaces(backup);
+    if (isBeforeUpgrade && version() != pg.dataVersion()) {
+      return folders; // each version has its own folder inside a tablespace
+    }
     for (Path link : Disk.list(pg.data("pg_tblspc"))) {
       Optional<Path> folder = Disk.linkTarget(link);
       if (folder.isPresent() && folders.replace(Disk.name(link), folder.get()) == null) {

@@ -77,6 +77,7 @@ public final class Starter {
 
   /** Either source of WAL may be empty. */
   public void start(String conninfo, String restoreCommand) {
+    new Installation(pg).requireMatch();
     server.stopNow();
     pg.clear(Marker.RESERVE);
     refusePendingRestore();

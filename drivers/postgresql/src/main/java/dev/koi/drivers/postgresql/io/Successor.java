@@ -52,9 +52,11 @@ public record Successor(Instance old, Instance next, long from, long to) {
             .orElseThrow(
                 () ->
                     new Failure(
-                        ("PostgreSQL %d is not installed: there is no %s. Install its"
-                                + " packages, or give --program.")
-                            .formatted(to, String.join(" or ", places))));
+                        ("PostgreSQL %d is not installed: there is no %s. Install %s, or give"
+                                + " --program. Version %d must stay: do not switch a dnf module,"
+                                + " and answer no if apt offers to upgrade the cluster.")
+                            .formatted(
+                                to, String.join(" or ", places), UpgradeRules.packages(to), from)));
     return Files.isSymbolicLink(Path.of(program))
         ? Disk.real(Path.of(program)).toString()
         : program;

@@ -16,6 +16,15 @@ public final class CopyRules {
   /** A recovery is given up this far before the disk would count as nearly full. */
   public static final long MARGIN_MEGABYTES = 256;
 
+  /** What a copy of another major version needs of the service's settings to be read and dumped. */
+  public static final List<String> SETTINGS_FOR_ANY_VERSION =
+      List.of(
+          "shared_preload_libraries",
+          "max_connections",
+          "max_locks_per_transaction",
+          "max_prepared_transactions",
+          "timezone");
+
   /** Debian's further clusters count up from 5433, and one of them may be stopped. */
   private static final long FIRST_PORT = 15432;
 

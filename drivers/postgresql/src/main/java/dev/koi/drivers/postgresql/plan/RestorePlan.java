@@ -42,10 +42,11 @@ public record RestorePlan(
   }
 
   /** Why the recovery has ended before its target. koi cuts long lines, so advice has its own. */
-  public String explainMiss(Optional<String> lastCommit) {
+  public String explainMiss(Optional<String> lastCommit, boolean isBeforeUpgrade) {
+    String all = "--to latest" + (isBeforeUpgrade ? " --backup " + backup.label() : "");
     String reach =
         lastCommit
-            .map(time -> " It reaches " + time + ".\n`--to latest` restores all of it.")
+            .map(time -> " It reaches " + time + ".\n`" + all + "` restores all of it.")
             .orElse("");
     return target instanceof RestoreTarget.AtPoint(String name)
         ? "The archive has no restore point %s after the backup %s.\n%s"

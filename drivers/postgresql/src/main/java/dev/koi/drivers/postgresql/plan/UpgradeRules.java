@@ -1,5 +1,6 @@
 package dev.koi.drivers.postgresql.plan;
 
+import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.contract.Text;
 import java.util.List;
 import java.util.Map;
@@ -72,6 +73,29 @@ public final class UpgradeRules {
 
   private static String renamed(String path, long from, long to) {
     return path.replaceFirst("^(.*[^0-9.])" + from + "(?![0-9A-Za-z.])", "$1" + to);
+  }
+
+  /** Only these packages leave the other versions and their clusters alone. */
+  public static String packages(long version) {
+    return "the package postgresql-%d (apt) or PGDG's postgresql%1$d-server (dnf)"
+        .formatted(version);
+  }
+
+  /** Empty if the program can open the data, or if its version is 0 because there is none. */
+  public static Optional<Finding> mismatch(String node, String program, long version, long data) {
+    if (data == 0 || data == version) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Finding.critical(
+            "POSTGRESQL_PROGRAM_MISMATCH",
+            "PostgreSQL on %s cannot start again: its data is of version %d, and %s is version %d"
+                .formatted(node, data, program, version),
+            "install version %d there again before any restart".formatted(data)
+                + (version < data
+                    ? ""
+                    : ". To upgrade, add %s beside it, and run `koi replica upgrade --to %d`"
+                        .formatted(packages(version), version))));
   }
 
   public static boolean isPlainPath(String path) {

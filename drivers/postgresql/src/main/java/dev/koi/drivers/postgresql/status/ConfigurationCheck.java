@@ -14,6 +14,7 @@ import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.kit.policy.Checksums;
 import dev.koi.drivers.postgresql.io.Configuration;
+import dev.koi.drivers.postgresql.io.Installation;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.Monitor;
@@ -28,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * What {@code status} says about pending restarts, settings, certificates, collations and slots.
@@ -42,9 +44,20 @@ record ConfigurationCheck(Instance pg, Monitor monitor) {
       pg.conditions().clear(TASK); // a new node is waiting to be admitted
     }
     if (!postponed && pg.conditions().isDue(TASK, PERIOD)) {
+      Optional<Finding> mismatch = programMismatch();
+      if (mismatch.isPresent()) {
+        pg.conditions().clear(TASK);
+        pg.out().finding(mismatch.get());
+        return; // the report would advise a restart
+      }
       examine();
     }
     report(rules);
+  }
+
+  private Optional<Finding> programMismatch() {
+    Path running = Processes.path(new Server(pg).lockFile().pid(), "exe");
+    return Disk.isSame(running, pg.postgres()) ? Optional.empty() : new Installation(pg).mismatch();
   }
 
   /** It is looked at again in each call, until it is corrected. */

@@ -32,7 +32,8 @@ class ParsersTest {
     assertThat(List.of(1L, 2L, 3L))
         .map(key -> RepositoryFacts.parse(INFO, key))
         .containsExactly(
-            new RepositoryFacts.Stanza(1, "17725123456789012345", 15, "15-2", "", List.of(backup)),
+            new RepositoryFacts.Stanza(
+                1, "17725123456789012345", 15, "15-2", "", List.of(backup), List.of()),
             new RepositoryFacts.Failing("denied"),
             new RepositoryFacts.Missing());
   }

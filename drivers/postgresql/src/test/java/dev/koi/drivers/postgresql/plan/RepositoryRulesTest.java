@@ -33,10 +33,11 @@ class RepositoryRulesTest {
           switch (word) {
             case "down" -> new RepositoryFacts.Failing("denied");
             case "missing" -> new RepositoryFacts.Missing();
-            case "empty" -> new RepositoryFacts.Stanza(key, "own", 15, "", "", List.of());
+            case "empty" ->
+                new RepositoryFacts.Stanza(key, "own", 15, "", "", List.of(), List.of());
             default ->
                 new RepositoryFacts.Stanza(
-                    key, word, word.equals("older") ? 14 : 15, "", "", BACKUPS);
+                    key, word, word.equals("older") ? 14 : 15, "", "", BACKUPS, List.of());
           });
     }
     return new Repositories(all);
