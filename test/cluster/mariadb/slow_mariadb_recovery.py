@@ -162,6 +162,9 @@ class RecoveryTest(ScriptsCase):
         self.a.sql("CREATE TABLE app.cache (n int) ENGINE = MEMORY")
         self.a.await_status(self.a, "app.cache")
         self.assertIn("app.cache", self.a.status(self.a, ALLOW_OTHER_ENGINES="true"))
+        moving = self.a.run("./impact", KOI_IMPACT="move", KOI_IS_PROMOTED=1)
+        self.assertEqual("KOI_ENDANGERS the rows of app.cache (MEMORY)", moving.strip())
+        self.assertIn("not InnoDB", self.a.run("./impact", KOI_IMPACT="failover", KOI_IS_PROMOTED=1))
 
     def test_standby_is_killed_only_if_its_applier_holds_up_the_shutdown(self):
         a, b = self.a, self.b

@@ -61,6 +61,21 @@ class ProbeTest(BusyCase):
                 said = self.b.run("./probe", code=code, KOI_PROBE="inspect", KOI_PROBE_SERIES="s")
                 self.assertIn(address, said)
 
+    def test_impact_names_what_each_occasion_would_lose(self) -> None:
+        def impact(occasion: str, **variables: str) -> str:
+            return self.a.run("./impact", KOI_IMPACT=occasion, KOI_IS_PROMOTED="1", **variables).strip()
+
+        self.form_with("wal_level = logical")
+        for occasion in ("move", "failover", "restart", "successor"):
+            self.assertEqual("", impact(occasion))
+        self.a.sql("CREATE UNLOGGED TABLE cache AS SELECT 1; CREATE UNLOGGED TABLE empty (n int)")
+        self.a.sql("SELECT pg_create_logical_replication_slot('audit', 'pgoutput')")
+        rows = "KOI_LOSES the rows of all unlogged tables, such as public.cache in postgres"
+        self.assertEqual(rows, impact("restart"))
+        self.assertEqual(rows + "\nKOI_LOSES the logical slots audit", impact("move"))
+        self.a.sql("UPDATE pg_database SET datcollversion = '1.1' WHERE datname = 'postgres'")
+        self.assertRegex(impact("successor"), "KOI_ENDANGERS indexes.* the database postgres")
+
     def test_only_a_loss_forbids_the_move_back(self) -> None:
         self.form()
         self.a.sql("CREATE PUBLICATION feed FOR ALL TABLES; CREATE UNLOGGED TABLE cache AS SELECT 1")

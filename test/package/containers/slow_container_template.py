@@ -1,5 +1,6 @@
 """The template container and its how-to page, with Debian's Podman."""
 
+import json
 import time
 
 from engine_case import EngineCase
@@ -100,6 +101,10 @@ class TemplateTest(EngineCase):
         self.assertEqual("hidden", self.inside("cat /run/secrets/key"))
         self.assertEqual("1000\n", self.inside("id -u"))
         self.master().run("test ! -e /run/hurt")
+        losses = json.loads(self.a.run("koi simulate --all -o json"))
+        (impact,) = losses["impacts"]
+        self.assertIn("would lose the files of the local volume /srv", impact["text"])
+        self.assertIn("Data that koi does not replicate is at risk", losses["summary"])
 
     def test_all_nodes_get_what_the_tag_meant_when_it_was_set(self):
         def push(version):

@@ -319,6 +319,10 @@ public final class ServiceKeys {
         .otherwise("`1m` if its template has the script")
         .with(COMMON_WORD, AGENT_PARAMETER)
         .since(FeatureLevel.PREPARE_KEY);
+    timeout("impact", "Declares the script `impact`, and how long a plan waits for it, up to 14 s.")
+        .otherwise("`10s` if its template has the script")
+        .with(COMMON_WORD, AGENT_PARAMETER)
+        .since(FeatureLevel.IMPACT);
     timeout("position").otherwise("`10s`").with(REPLICATION);
     timeout("follow").otherwise("`6h`").with(REPLICATION);
     timeout("sync").otherwise("`30s`").with(REPLICATION);

@@ -268,6 +268,7 @@ final class Life implements SimProcess.Parent, Daemon {
           Event.PackageRead _,
           Event.FileSaved _,
           Event.FromSockets _,
+          Event.Assessed _,
           Event.Successor _,
           Event.Stop _ ->
           scene.trace().say(node.name(), () -> "<- " + event);
@@ -306,6 +307,7 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.Copied c -> c.ticket();
       case Event.FromSockets _ -> 0;
       case Event.Probed p -> p.ticket();
+      case Event.Assessed a -> a.ticket();
       case Event.PackageRead r -> r.ticket();
       case Event.FileSaved f -> f.ticket();
       case Event.Successor s -> s.ticket();

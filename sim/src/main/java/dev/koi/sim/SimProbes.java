@@ -1,10 +1,14 @@
 package dev.koi.sim;
 
 import dev.koi.core.drill.ProbeCall;
+import dev.koi.core.impact.Impact;
 import dev.koi.core.service.Probing;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.ImpactCall;
 import dev.koi.node.port.Prober;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -50,6 +54,12 @@ final class SimProbes {
   /** The nodes whose script {@code prepare} fails. */
   final Set<String> unfit = new TreeSet<>();
 
+  /** The nodes whose script {@code impact} never ends. */
+  final Set<String> unanswering = new TreeSet<>();
+
+  /** The node and the occasion of each run of that script. */
+  final List<String> asked = new ArrayList<>();
+
   /** A master pauses the clients in a pooler, which outlives it. */
   boolean clientsPaused;
 
@@ -93,6 +103,22 @@ final class SimProbes {
               }
             };
         stage.after(chance.millis(10, 80), () -> perform(ticket, node, call, end));
+      }
+
+      @Override
+      public void assess(long ticket, ImpactCall call) {
+        asked.add(node.name() + " " + call.question().occasion().word());
+        List<Impact> impacts =
+            call.onMaster() && refusing.contains(node.name())
+                ? List.of(Impact.of(call.question(), null, Impact.Kind.LOSES, "rows"))
+                : List.of();
+        stage.after(
+            LOOK,
+            () -> {
+              if (node.runs(daemon) && !unanswering.contains(node.name())) {
+                daemon.deliver(new Event.Assessed(ticket, impacts));
+              }
+            });
       }
 
       @Override

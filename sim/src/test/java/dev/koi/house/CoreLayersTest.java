@@ -21,7 +21,7 @@ class CoreLayersTest {
   private static final List<Set<String>> LAYERS =
       List.of(
           Set.of("collect", "name", "time"),
-          Set.of("lease", "problem", "replication", "store"),
+          Set.of("impact", "lease", "problem", "replication", "store"),
           Set.of("agreed", "delay", "join"),
           Set.of("message"),
           Set.of("declare", "heard"),

@@ -51,7 +51,8 @@ class ManualSamplesTest {
 
   private final GroupCluster cluster =
       new GroupCluster(
-          new Site(3, 3, SERVICES, true, true, true, false, 0, null, Profile.NORMAL), _ -> {});
+          new Site(3, 3, SERVICES, true, true, true, false, 0, null, Profile.NORMAL),
+          SampleServices::install);
 
   @Test
   void theSamplesAreCurrent() throws IOException {
@@ -100,7 +101,8 @@ class ManualSamplesTest {
         StatusText.render(zones.await(Verdict.OK), look(zones.cluster)),
         "simulate all with zones",
         LossesText.render(
-            requireNonNull(zones.cluster.ask(LossForecastTest.ALL).simulate()),
+            requireNonNull(
+                zones.cluster.ask(SampleServices.asking(LossForecastTest.ALL)).simulate()),
             look(zones.cluster)));
   }
 
@@ -116,11 +118,15 @@ class ManualSamplesTest {
         Request.ofExplain(
             Command.SIMULATE, null, "b", new ExplainRequest(null, ExplainRequest.KILL));
     outputs.put(
-        "simulate", SimulationText.render(requireNonNull(cluster.ask(kill).simulate()), look()));
+        "simulate",
+        SimulationText.render(
+            requireNonNull(cluster.ask(SampleServices.asking(kill)).simulate()), look()));
 
     outputs.put(
         "simulate all",
-        LossesText.render(requireNonNull(cluster.ask(LossForecastTest.ALL).simulate()), look()));
+        LossesText.render(
+            requireNonNull(cluster.ask(SampleServices.asking(LossForecastTest.ALL)).simulate()),
+            look()));
 
     lose("b");
     SimulationView check = requireNonNull(cluster.ask(LossForecastTest.kill("c")).simulate());

@@ -42,6 +42,7 @@ final class ZoneCluster {
               world.configures = settings -> changed.apply(labelled(settings));
               data.add(new SimReplication(world.scene, world.nodes, world.network, new Chance(1)));
               data().begin();
+              SampleServices.install(world);
             });
   }
 

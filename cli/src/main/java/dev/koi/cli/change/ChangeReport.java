@@ -12,6 +12,7 @@ import dev.koi.wire.api.ChangeView;
 import dev.koi.wire.api.DefinitionJson;
 import dev.koi.wire.api.DefinitionView;
 import dev.koi.wire.api.ExitCode;
+import dev.koi.wire.api.ImpactView;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -33,6 +34,7 @@ public final class ChangeReport {
   private List<String> difference = List.of();
   private List<DefinitionView.Step> steps = List.of();
   private List<String> interruptions = List.of();
+  private List<ImpactView> impacts = List.of();
   private long revision;
   private boolean toldChecking;
   private ChangeView.@Nullable Upgrade upgrade;
@@ -81,6 +83,10 @@ public final class ChangeReport {
       interruptions = answer.interruptions();
       print(DefinitionText.plan(steps, interruptions, look));
     }
+    answer.impacts().stream()
+        .filter(each -> !each.isCaution() && !impacts.contains(each))
+        .forEach(each -> say(Words.oneLine(each.text()) + "."));
+    impacts = answer.impacts();
   }
 
   /** Prints the steps that have begun or ended since the last call. */
@@ -132,7 +138,8 @@ public final class ChangeReport {
               interruptions,
               errors,
               warnings,
-              upgrade);
+              upgrade,
+              impacts);
       world.out().println(DefinitionJson.write(ChangeView.class, view));
     } else if (code == ExitCode.DONE) {
       say(message);

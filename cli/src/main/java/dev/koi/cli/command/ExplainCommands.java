@@ -15,6 +15,7 @@ import dev.koi.cli.render.FailoversText;
 import dev.koi.cli.render.LossesText;
 import dev.koi.cli.render.SimulationText;
 import dev.koi.cli.render.WhyText;
+import dev.koi.core.impact.ImpactQuestion;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
@@ -92,7 +93,7 @@ final class ExplainCommands {
                     "With --check: wait up to this time, such as 5m, until the exit code is 0."))
             .exitCodes("4:with --check, the node cannot be rebooted now")
             .validator(ExplainCommands::checkSimulation)
-            .request(ExplainCommands::simulateRequest)
+            .request(line -> askingServices(simulateRequest(line)))
             .renderer(ExplainCommands::printSimulation)
             .help(
                 Purpose.LOOK,
@@ -181,6 +182,10 @@ final class ExplainCommands {
               : SimulationText.render(view, out.look()));
     }
     return reboot != null && !reboot.safe() ? ExitCode.NOT_WELL : response.code();
+  }
+
+  private static Request askingServices(Request request) {
+    return request.timeoutMillis() > 0 ? request : request.with(null, ImpactQuestion.LONGEST_WAIT);
   }
 
   private static Request simulateRequest(Invocation line) {

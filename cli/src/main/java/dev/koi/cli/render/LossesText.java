@@ -5,6 +5,7 @@ import dev.koi.config.text.LagAmounts;
 import dev.koi.wire.api.LossView;
 import dev.koi.wire.api.SimulationView;
 import java.util.List;
+import java.util.Objects;
 
 /** {@code koi simulate --all} and {@code koi simulate --kill NODE --check}. */
 public final class LossesText {
@@ -64,8 +65,10 @@ public final class LossesText {
     if (loss.writesAtRisk().equals(LossView.LIMITED) && limit != null) {
       return Cell.of("up to " + LagAmounts.format(limit));
     }
-    return loss.writesAtRisk().equals(LossView.NONE)
-        ? Cell.of(LossView.NONE)
-        : Cell.of(loss.writesAtRisk(), Ink.BAD);
+    if (!loss.writesAtRisk().equals(LossView.NONE)) {
+      return Cell.of(loss.writesAtRisk(), Ink.BAD);
+    }
+    String other = Objects.requireNonNullElse(loss.otherData(), LossView.UNKNOWN);
+    return other.equals(LossView.AT_RISK) ? Cell.of("unreplicated", Ink.BAD) : Cell.of(other);
   }
 }

@@ -5,8 +5,10 @@ import dev.koi.cli.definition.Invocation;
 import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.Output;
 import dev.koi.cli.definition.World;
+import dev.koi.cli.render.Words;
 import dev.koi.core.name.GroupName;
 import dev.koi.wire.api.Command;
+import dev.koi.wire.api.ImpactView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
@@ -14,6 +16,7 @@ import dev.koi.wire.api.StatusView;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -77,9 +80,8 @@ public final class Asking {
     if (options.acceptDataLoss) {
       return confirmDataLoss();
     }
-    if ((line.command() == Command.PROMOTE || line.command() == Command.MOVE)
-        && world.in().terminal().getAsBoolean()) {
-      return confirmTarget();
+    if (OrderImpacts.appliesTo(line.command())) {
+      return confirmMove();
     }
     CommandDefinition.Confirmation confirmation = line.definition().confirmation();
     return confirmation != null
@@ -88,15 +90,40 @@ public final class Asking {
         : null;
   }
 
-  /** A node may be ready for a move although its service would not work there. */
-  private @Nullable Response confirmTarget() {
-    StatusView status = quietStatus().status();
-    List<String> problems =
-        status == null ? List.of() : TargetProblems.of(status.problems(), line.node());
-    problems.forEach(text -> world.err().println("warning: " + text));
-    return problems.isEmpty()
+  /** Says what the move would lose, and what is wrong on its target. Only a person is asked. */
+  private @Nullable Response confirmMove() {
+    boolean terminal = world.in().terminal().getAsBoolean();
+    boolean drains = line.command() == Command.DRAIN;
+    List<String> doubts = new ArrayList<>();
+    // A node may be ready for a move although its service would not work there.
+    StatusView status = terminal && !drains ? quietStatus().status() : null;
+    if (status != null) {
+      doubts.addAll(TargetProblems.of(status.problems(), line.node()));
+    }
+    for (ImpactView impact : impacts(terminal)) {
+      if (impact.isCaution()) {
+        doubts.add(impact.text());
+      } else if (terminal) {
+        world.err().println("note: " + Words.oneLine(impact.text()));
+      }
+    }
+    doubts.forEach(text -> world.err().println("warning: " + Words.oneLine(text)));
+    String order = drains ? "drain" : "move to " + line.node();
+    return doubts.isEmpty() || !terminal
         ? null
-        : Consent.refusal("move to " + line.node() + " all the same?", options, world);
+        : Consent.refusal(order + " all the same?", options, world);
+  }
+
+  /** An order that must not wait asks no service, and neither does one that a program reads. */
+  private List<ImpactView> impacts(boolean terminal) {
+    if (options.force || (!terminal && (options.noWait || options.format == Options.Format.JSON))) {
+      return List.of();
+    }
+    try {
+      return OrderImpacts.of(line.definition().request().apply(line), this::quietAnswer);
+    } catch (IllegalArgumentException _) {
+      return List.of(); // The order itself is refused next, with that cause.
+    }
   }
 
   /** Without a status the order is sent all the same, and its own answer says what is wrong. */
@@ -145,11 +172,15 @@ public final class Asking {
   }
 
   private Response quietStatus() {
-    PrintStream nowhere =
-        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     String group = line.group();
     Request status =
         group == null ? Request.of(Command.STATUS) : Request.ofGroup(Command.STATUS, group, null);
-    return new RequestSender(world.into(nowhere), options).answer(status.summarized());
+    return quietAnswer(status.summarized());
+  }
+
+  private Response quietAnswer(Request request) {
+    PrintStream nowhere =
+        new PrintStream(OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
+    return new RequestSender(world.into(nowhere), options).answer(request);
   }
 }

@@ -9,6 +9,7 @@ import dev.koi.cli.definition.Options;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.render.Problems;
 import dev.koi.cli.render.Words;
+import dev.koi.core.impact.ImpactQuestion;
 import dev.koi.services.definition.DefinitionCipher;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
@@ -157,6 +158,10 @@ public final class RequestSender {
   private Duration patience(Request request) {
     Duration timeout = options.timeout;
     Command command = request.command();
+    if (command == Command.SIMULATE) {
+      return options.reach.plusMillis(
+          Math.min(request.timeoutMillis(), ImpactQuestion.LONGEST_WAIT.toMillis()));
+    }
     if (!command.changesTheCluster()) {
       boolean store = command.isAboutKeys() || command.isAboutMembers();
       Duration reach = timeout == null ? options.reach : store ? timeout.plus(GRACE) : timeout;

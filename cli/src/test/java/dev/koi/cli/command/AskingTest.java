@@ -124,7 +124,7 @@ class AskingTest {
     try (FakeDaemon daemon = new FakeDaemon(folder, List.of(DONE))) {
       Run run = Run.koi("promote", "b", "--timeout", "30s", "--reason", "test", "-f", conf);
       assertThat(run).isEqualTo(new Run(0, "b is master of default\n", ""));
-      assertThat(ApiJson.request(daemon.question()))
+      assertThat(ApiJson.request(daemon.order()))
           .isEqualTo(
               new Request(
                   1, Command.PROMOTE, "b", null, "test", false, false, 30_000, null, null, null, null));

@@ -52,6 +52,12 @@ final class FakeDaemon implements AutoCloseable {
     return question;
   }
 
+  /** The next line apart from the simulation that comes before a move. */
+  String order() throws InterruptedException {
+    String line = question();
+    return line.contains("\"command\":\"simulate\"") ? question() : line;
+  }
+
   private void serve() {
     try {
       while (true) {

@@ -157,7 +157,7 @@ class GroupCommandsTest {
   void aTimelineIsNotSentToALeaderThatMayIgnoreIt() throws Exception {
     answer = Response.upgrade(new UpgradeView(1, 3, 3, List.of(), List.of()));
     Run run = koi("replica restore --to latest --timeline 2 --yes");
-    assertThat(ApiJson.request(daemon.question()).command()).isEqualTo(Command.UPGRADE_STATUS);
+    assertThat(ApiJson.request(daemon.order()).command()).isEqualTo(Command.UPGRADE_STATUS);
     assertThat(run.err()).contains("`koi upgrade finalize`", "new cluster");
     assertThat(run.code()).isEqualTo(ExitCode.FAILED);
   }
@@ -166,11 +166,11 @@ class GroupCommandsTest {
   void aRollOutIsAttendedOnlyOnATerminalAndWithoutYes() throws Exception {
     answer = Response.refused(Refusal.FAILED, "no");
     Run.fed("", true, "-f", conf.toString(), "restart", "db");
-    assertThat(daemon.question()).contains("attended");
+    assertThat(daemon.order()).contains("attended");
     Run.fed("", true, "-f", conf.toString(), "restart", "db", "--yes");
-    assertThat(daemon.question()).doesNotContain("attended");
+    assertThat(daemon.order()).doesNotContain("attended");
     Run.fed("", false, "-f", conf.toString(), "restart", "db");
-    assertThat(daemon.question()).doesNotContain("attended");
+    assertThat(daemon.order()).doesNotContain("attended");
   }
 
   @Test
@@ -185,7 +185,7 @@ class GroupCommandsTest {
     assertThat(koi(line).code()).as(line).isZero();
     Request request;
     do {
-      request = ApiJson.request(daemon.question());
+      request = ApiJson.request(daemon.order());
     } while (request.command() == Command.STATUS && !line.matches("status.*|tree"));
     return request;
   }

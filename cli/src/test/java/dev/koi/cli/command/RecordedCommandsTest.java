@@ -7,6 +7,7 @@ import dev.koi.cli.render.Views;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.EventsView;
 import dev.koi.wire.api.FailoversView;
+import dev.koi.wire.api.ImpactView;
 import dev.koi.wire.api.KvView;
 import dev.koi.wire.api.MalformedRequest;
 import dev.koi.wire.api.Refusal;
@@ -85,6 +86,7 @@ class RecordedCommandsTest {
   @TempDir Path folder;
   private final List<String> requests = new CopyOnWriteArrayList<>();
   private volatile boolean refuses;
+  private volatile List<ImpactView> impacts = List.of();
   private Path conf;
   private FakeDaemon daemon;
 
@@ -151,6 +153,27 @@ class RecordedCommandsTest {
     check("options.txt", text.toString());
   }
 
+  @Test
+  void aMoveThatLosesSomethingSaysSoAndAsksOnlyAPerson() {
+    for (String order : List.of("move db b", "promote b", "drain a", "drain --zone east")) {
+      impacts = List.of(new ImpactView("a", "db", "db", "loses", "db on a would lose rows"));
+      Outcome declined = run(order, true);
+      assertThat(declined.run().err())
+          .contains("warning: db on a would lose rows", "all the same? [y/N]");
+      assertThat(declined.requests().getLast()).contains("command:simulate");
+      assertThat(declined.run().code()).isOne();
+      assertThat(run(order + " --yes", true).run().code()).isZero();
+      Run script = run(order, false).run();
+      assertThat(script.err()).startsWith("warning: db on a would lose rows\n");
+      assertThat(script.code()).isZero();
+
+      impacts = List.of(new ImpactView("a", "db", "db", "unknown", "koi does not know"));
+      assertThat(run(order, true).run().err())
+          .contains("note: koi does not know")
+          .doesNotContain("[y/N]");
+    }
+  }
+
   private record Outcome(List<String> requests, Run run) {}
 
   private Outcome run(String line, boolean terminal) {
@@ -215,7 +238,8 @@ class RecordedCommandsTest {
         case FAILOVERS -> Response.failovers(new FailoversView(1, List.of(), List.of()));
         case SIMULATE ->
             Response.simulate(
-                new SimulationView(1, "Nothing moves.", List.of(), List.of(), List.of(), null));
+                new SimulationView(
+                    1, "Nothing moves.", List.of(), List.of(), List.of(), null, impacts));
         case GROUP_LIST, GROUP_SHOW -> Response.groups(GroupViews.groups());
         case PACKAGE_STATUS -> Response.packages(GroupViews.packages(), 0);
         case PACKAGE_CHECK -> Response.packages(GroupViews.packages(), 1);

@@ -87,6 +87,9 @@ public final class FeatureLevel {
   /** A roll-out is stored with the groups whose new image it watches. */
   public static final int WATCHED_ROLLOUTS = 6;
 
+  /** A node says what its services would lose, and knows the key {@code impact_timeout}. */
+  public static final int IMPACT = 6;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 6;
 

@@ -6,6 +6,7 @@ import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.PendingChanges;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.reason.ElectorReason.Fitness;
@@ -19,9 +20,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses the next holder of a group: the node that an administrator named; otherwise by health,
- * then by the ranking checks, then by {@code prefer}, then by the fewest groups held, then by the
- * longest uptime. One instance serves one decision, and counts the grants of that decision and the
- * pending ones as held.
+ * then by whether clients could use it, then by the ranking checks, then by {@code prefer}, then by
+ * the fewest groups held, then by the longest uptime. One instance serves one decision, and counts
+ * the grants of that decision and the pending ones as held.
  */
 final class Placement {
 
@@ -68,13 +69,20 @@ final class Placement {
     if (ranked.stream().anyMatch(each -> !isUnprepared(group, each.peer()))) {
       ranked.removeIf(each -> isUnprepared(group, each.peer()));
     }
-    return ranked.isEmpty() ? null : new Choice(ranked.getFirst().peer(), because(ranked));
+    return ranked.isEmpty() ? null : new Choice(ranked.getFirst().peer(), because(group, ranked));
   }
 
   /** Whether the move that has recalled the master found other nodes ready, and not this one. */
   boolean isUnprepared(GroupName group, Peer peer) {
     Preparation move = at.leadership().preparation(group);
     return move != null && move.passesOver(peer.id());
+  }
+
+  /** Whether a service of the node reports a problem that would be critical on a master. */
+  static boolean isUnusable(GroupName group, Peer peer) {
+    GroupReport report = peer.group(group);
+    return report != null
+        && report.problems().stream().anyMatch(problem -> problem.finding().asksForMove());
   }
 
   /** The nodes that prepare for a move without a target: the first of the healthiest candidates. */
@@ -111,6 +119,7 @@ final class Placement {
     ranked.sort(
         Comparator.comparingInt(Ranked::health)
             .thenComparing(Ranked::failedLately)
+            .thenComparing(r -> isUnusable(group, r.peer()))
             .thenComparingInt(Ranked::checks)
             .thenComparingInt(Ranked::preference)
             .thenComparingInt(Ranked::masters)
@@ -128,12 +137,16 @@ final class Placement {
     return index;
   }
 
-  private static Preference because(List<Ranked> ranked) {
+  private static Preference because(GroupName group, List<Ranked> ranked) {
     Ranked best = ranked.getFirst();
     if (best.health() > 0) {
       return HEALTH.get(best.health()).because();
     }
     List<Ranked> healthy = ranked.stream().filter(r -> r.health() == 0).toList();
+    if (!isUnusable(group, best.peer())
+        && healthy.stream().anyMatch(r -> isUnusable(group, r.peer()))) {
+      return Preference.USABLE;
+    }
     List<Ranked> equal = healthy.stream().filter(r -> r.checks() == best.checks()).toList();
     if ((equal.size() == 1 && healthy.size() > 1)
         || healthy.stream().anyMatch(r -> r.preference() < best.preference())) {

@@ -80,13 +80,16 @@ final class ReplicaRules {
     Candidates fitness = new Candidates(at);
     List<Replica> candidates = new ArrayList<>();
     Set<Replica> lastResort = new TreeSet<>();
+    // A node that clients can use is worth no further lost write.
+    boolean losesNothing = replicas.lagLimit() == null && !group.acceptsLoss();
     for (Peer peer : placement.rankApartFromData(name)) {
       Replica node = GroupReplicas.replica(peer);
       if (replicas.heard().report(node) != null) {
         candidates.add(node);
       }
       if (fitness.fitnessApartFromData(peer, name) instanceof Fitness.NotTaken
-          || placement.isUnprepared(name, peer)) {
+          || placement.isUnprepared(name, peer)
+          || (losesNothing && Placement.isUnusable(name, peer))) {
         lastResort.add(node);
       }
     }

@@ -35,9 +35,11 @@ public record ServiceProblem(
     return new ServiceProblem(impact, finding, fileOrOutput, repeated);
   }
 
-  /** A service that has no clients here causes no outage. */
+  /** A service that has no clients here causes no outage, and asks that they go elsewhere. */
   public ServiceProblem withoutClients() {
-    return new ServiceProblem(impact, finding.with(Severity.WARNING), source, repeated);
+    Finding warning =
+        finding.askingForMove(finding.severity() == Severity.CRITICAL).with(Severity.WARNING);
+    return new ServiceProblem(impact, warning, source, repeated);
   }
 
   public boolean is(ProblemKind kind) {

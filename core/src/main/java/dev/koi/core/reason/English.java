@@ -270,6 +270,7 @@ public final class English {
       case LONGEST_UP -> "ready, and up the longest";
       case PREFERRED -> "ready, and preferred";
       case FEWEST_MASTERS -> "ready, and master of the fewest groups";
+      case USABLE -> "ready, and clients could not use another node that is";
       case FEWEST_FAILING_CHECKS -> "ready, and best by the ranking checks";
       case NOBODY_ELSE -> "it failed recently, but is the only candidate";
       case NOBODY_TAKES -> "it did not take its last grant, but is the only candidate";

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param candidates the replicas that could be master apart from their data, in the order of
  *     placement
- * @param lastResort those of them that are drained or were not prepared, or did not take their last
- *     grant and would be chosen for ever
+ * @param lastResort those of them that are drained, were not prepared or could serve no client, or
+ *     did not take their last grant and would be chosen for ever
  * @param target whom an administrator named, if that node is a heard replica
  * @param acceptsLoss whether {@code --accept-data-loss} was given
  * @param lagLimit with the last known position of the master; null unless replication is

@@ -1,6 +1,7 @@
 package dev.koi.core.rollout;
 
 import dev.koi.core.elector.Situation;
+import dev.koi.core.impact.ImpactScope;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
@@ -67,7 +68,13 @@ public final class ConversionProcedure extends OperationProcedure {
         ConversionSteps.plan(operation),
         ConversionSteps.interruptions(input.at(), operation, input.plans().values()),
         List.of(),
-        null);
+        null,
+        new ImpactScope()
+            .restart(
+                Objects.requireNonNull(operation.group()),
+                Objects.requireNonNull(operation.node()),
+                true,
+                _ -> true));
   }
 
   @Override

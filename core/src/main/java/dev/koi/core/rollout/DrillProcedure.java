@@ -3,6 +3,11 @@ package dev.koi.core.rollout;
 import dev.koi.core.drill.Drill;
 import dev.koi.core.drill.DrillResult;
 import dev.koi.core.elector.Situation;
+import dev.koi.core.impact.ImpactQuestion.Occasion;
+import dev.koi.core.impact.ImpactScope;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.service.DrillFault;
 import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
@@ -37,7 +42,19 @@ public final class DrillProcedure extends OperationProcedure {
   @Override
   RolloutPreview preview(RolloutPreview.Input input) {
     return new RolloutPreview(
-        storedSteps(), DrillSteps.interruptions(input.at(), operation), List.of(), null);
+        storedSteps(), DrillSteps.interruptions(input.at(), operation), List.of(), null, scope());
+  }
+
+  private ImpactScope scope() {
+    Drill drill = Objects.requireNonNull(operation.drill());
+    Occasion how = drill.fault() == DrillFault.MOVE ? Occasion.MOVE : Occasion.FAILOVER;
+    ImpactScope scope = new ImpactScope();
+    NodeName home = drill.home();
+    if (home != null && drill.schedule() == null) {
+      GroupName group = Objects.requireNonNull(operation.group());
+      drill.standbys().forEach(standby -> scope.change(group, home, how, standby));
+    }
+    return scope;
   }
 
   @Override

@@ -39,6 +39,12 @@ public record GroupChange(GroupName group, List<ServiceChange> services) {
     return stopsGroup() || !names(kind -> kind == ServiceChange.Kind.RESTART).isEmpty();
   }
 
+  /** Whether this service is stopped and started again. */
+  boolean restarts(ServiceName service) {
+    return (stopsGroup() || stopped().contains(service))
+        && !names(ServiceChange.Kind::removes).contains(service);
+  }
+
   /** Whether it runs the script of an {@link Operation}. */
   public boolean runsScript() {
     return !names(kind -> kind.script() != null).isEmpty();

@@ -7,6 +7,8 @@ import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Forecast;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.impact.ImpactQuestion.Occasion;
+import dev.koi.core.impact.ImpactScope;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.GroupName;
@@ -33,12 +35,23 @@ import org.jspecify.annotations.Nullable;
  * @param interruptions what would stop or be removed while it runs; the user must agree to these
  * @param cautions what might stop, depending on how the nodes take the change
  * @param obstacle why it would not come to its end; null if it would
+ * @param scope what the services are asked about it
  */
 public record RolloutPreview(
     List<RolloutStep> steps,
     List<String> interruptions,
     List<String> cautions,
-    @Nullable RolloutFailure obstacle) {
+    @Nullable RolloutFailure obstacle,
+    ImpactScope scope) {
+
+  /** One that asks no service. */
+  RolloutPreview(
+      List<RolloutStep> steps,
+      List<String> interruptions,
+      List<String> cautions,
+      @Nullable RolloutFailure obstacle) {
+    this(steps, interruptions, cautions, obstacle, new ImpactScope());
+  }
 
   /** Far more than the steps of one group on all nodes; the groups proceed side by side. */
   private static final int MAX_ROUNDS = 10_000;
@@ -81,13 +94,13 @@ public record RolloutPreview(
         plan.getValue().groups().forEach(change -> all.addAll(ofStep.apply(peer, change.group())));
       }
     }
-    return new RolloutPreview(steps, all, cautions, obstacle);
+    return new RolloutPreview(steps, all, cautions, obstacle, scope);
   }
 
   RolloutPreview withStandbyCautions(Input input) {
     List<String> all = new ArrayList<>(cautions);
     all.addAll(StandbyCautions.of(input.at(), input.plans()));
-    return new RolloutPreview(steps, interruptions, all, obstacle);
+    return new RolloutPreview(steps, interruptions, all, obstacle, scope);
   }
 
   /**
@@ -128,6 +141,8 @@ public record RolloutPreview(
     private final List<Change> declarations;
     private final List<RolloutStep> steps = new ArrayList<>();
     private final Set<String> interruptions = new LinkedHashSet<>();
+    private final ImpactScope scope = new ImpactScope();
+    private final Agreed atStart;
     private Situation at;
     private Holds holds = Holds.NONE;
 
@@ -137,6 +152,7 @@ public record RolloutPreview(
         Map<NodeId, NodePlan> plans,
         List<Change.GroupDeclared> declarations) {
       this.at = at;
+      this.atStart = at.agreed();
       this.options = target.options();
       this.scheduler = RolloutScheduler.assumingHealth(target);
       this.declarations = new ArrayList<>(declarations);
@@ -174,7 +190,7 @@ public record RolloutPreview(
                               : "the change needs --in-place")
                           + " if a repaired standby cannot follow it")
               .toList();
-      return new RolloutPreview(steps, List.copyOf(interruptions), cautions, null);
+      return new RolloutPreview(steps, List.copyOf(interruptions), cautions, null, scope);
     }
 
     private String condition(GroupName group, String otherwise) {
@@ -213,6 +229,7 @@ public record RolloutPreview(
       if (plan.settings() == NodePlan.Reload.RESTART) {
         for (GroupName held : Forecast.heldBy(at, node)) {
           interruptions.add("group %s stops on its master %s".formatted(held, name(node)));
+          scope.change(held, name(node), Occasion.MOVE, null);
         }
       }
       declare();
@@ -221,6 +238,9 @@ public record RolloutPreview(
     private void noteInterruptions(NodeId node, GroupChange change) {
       GroupName group = change.group();
       List<ServiceName> present = servicesOf(group, node);
+      if (change.interrupts()) {
+        scope.restart(group, name(node), atStart.group(group).isHeldBy(node), change::restarts);
+      }
       for (ServiceChange service : change.services()) {
         boolean runs = present.contains(service.service()) && at.agreed().spec().isDeclared(group);
         if (runs && service.kind() == ServiceChange.Kind.REMOVE) {
@@ -266,8 +286,10 @@ public record RolloutPreview(
                 if (outcome instanceof Forecast.Granted granted
                     && !granted.to().equals(was.node())) {
                   add(granted.to(), group, "take over as master from " + from);
+                  scope.change(group, name(was.node()), Occasion.MOVE, name(granted.to()));
                 } else if (outcome instanceof Forecast.Granted) {
                   add(was.node(), group, "demote and promote again");
+                  scope.restart(group, name(was.node()), true, _ -> true);
                   interruptions.add("group %s stops on %s for a moment".formatted(group, from));
                 } else if (outcome instanceof Forecast.Vacant) {
                   add(was.node(), group, "demote");

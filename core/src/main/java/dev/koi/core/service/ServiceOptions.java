@@ -48,6 +48,9 @@ public record ServiceOptions(
   /** The script that prepares a planned move. A service declares it by giving it a time-out. */
   public static final String PREPARE = "prepare";
 
+  /** The script that says what planned work or a failover would lose. */
+  public static final String IMPACT = "impact";
+
   /** Of a service without a service.conf. */
   public static final ServiceOptions DEFAULT =
       new ServiceOptions(
@@ -247,6 +250,11 @@ public record ServiceOptions(
   /** How long a planned move waits for the service; zero if it does not declare that step. */
   public Duration prepareTimeout() {
     return timeout(PREPARE, Duration.ZERO);
+  }
+
+  /** How long a plan waits for the service's answer; zero if it does not declare that step. */
+  public Duration impactTimeout() {
+    return timeout(IMPACT, Duration.ZERO);
   }
 
   /** The same with a time-out for this action, unless it has one. */

@@ -44,6 +44,9 @@ final class ModelDatabase {
   /** Its settings keep it from acknowledging writes. */
   boolean barred;
 
+  /** Its status reports a problem that would be critical on a master. */
+  boolean unusable;
+
   boolean distant;
 
   /** Its label; null if it has none. */

@@ -25,11 +25,14 @@ import dev.koi.core.message.Message.Report;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.PrepareAnswer;
 import dev.koi.core.message.Seat;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.Cast;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ZoneName;
+import dev.koi.core.problem.Finding;
+import dev.koi.core.problem.Severity;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.English;
@@ -352,6 +355,7 @@ final class ReplicatedCluster {
           node.prepare =
               new PrepareAnswer(PrepareAnswer.State.valueOf(w[2].toUpperCase(Locale.ROOT)), w[2]);
       case "zone" -> node.zone = w[2].equals("none") ? null : new ZoneName(w[2]);
+      case "unusable" -> node.unusable = true;
       case "barred" -> node.barred = true;
       case "distant" -> node.distant = true;
       case "takes-over" -> takenOver.add(node.replica);
@@ -527,7 +531,12 @@ final class ReplicatedCluster {
                 false,
                 null,
                 List.of(),
-                List.of())
+                List.of(),
+                node.unusable
+                    ? List.of(
+                        ServiceProblem.of(Finding.of("DISK_FULL", Severity.CRITICAL, "full", ""))
+                            .withoutClients())
+                    : List.of())
             .with(node.report(policy))
             .withPrepareTimeout(Duration.ofSeconds(node.prepare == null ? 0 : 3));
     Report report = new Report(millis, List.of(group), new Safeguards(true, null, false));

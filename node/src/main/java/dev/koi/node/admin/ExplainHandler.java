@@ -3,6 +3,10 @@ package dev.koi.node.admin;
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.impact.Impact;
+import dev.koi.core.impact.ImpactQuestion;
+import dev.koi.core.impact.ImpactScope;
+import dev.koi.core.message.Message;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.FailoverRecorder;
 import dev.koi.node.port.Clock;
@@ -14,9 +18,13 @@ import dev.koi.node.status.Reply;
 import dev.koi.node.status.StatusBuilder;
 import dev.koi.node.status.WhyBuilder;
 import dev.koi.wire.api.Command;
+import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -24,14 +32,23 @@ import org.jspecify.annotations.Nullable;
 /** Answers {@code koi why}, {@code koi failovers} and {@code koi simulate}. */
 public final class ExplainHandler implements RequestHandler {
 
+  private static final int MAX_WAITING = 32;
+  private static final Duration LOOK_AGAIN = Duration.ofMillis(50);
+
+  /** A simulation that waits for the services' answers. */
+  private record Waiting(
+      Request request, Reply reply, ImpactScope scope, Moment since, Moment until) {}
+
   private final ClusterView cluster;
   private final FailoverRecorder recorder;
   private final WhyBuilder why;
   private final PairProblems pair;
   private final StatusBuilder status;
+  private final ImpactSurvey survey;
   private final BooleanSupplier rollingOut;
   private final Clock clock;
   private @Nullable Moment removalsDue;
+  private final List<Waiting> waiting = new ArrayList<>();
 
   public ExplainHandler(
       ClusterView cluster,
@@ -39,11 +56,13 @@ public final class ExplainHandler implements RequestHandler {
       FailoverRecorder recorder,
       HealthMonitor health,
       StatusBuilder status,
+      ImpactSurvey survey,
       BooleanSupplier rollingOut) {
     this.cluster = cluster;
     this.clock = clock;
     this.recorder = recorder;
     this.status = status;
+    this.survey = survey;
     this.rollingOut = rollingOut;
     this.pair = new PairProblems(cluster, health);
     this.why = new WhyBuilder(cluster, clock, recorder, pair);
@@ -56,7 +75,41 @@ public final class ExplainHandler implements RequestHandler {
 
   @Override
   public void handle(Request request, Moment deadline, Moment now, Reply reply) {
-    Response response = withoutLeader(request, now);
+    Situation at = request.command() == Command.SIMULATE ? cluster.situation(now) : null;
+    if (at == null) {
+      tell(reply, withoutLeader(request, now));
+      return;
+    }
+    String action = Objects.requireNonNull(request.explain()).action();
+    boolean all = ExplainRequest.ALL.equals(action);
+    ImpactScope scope =
+        all
+            ? SimulatedImpacts.ofAllLosses(at)
+            : SimulatedImpacts.of(action, simulate(request, at, List.of()).simulate());
+    Moment until = waiting.size() < MAX_WAITING ? now.plus(waitForServices(request)) : now;
+    var one = new Waiting(request, reply, scope, all ? now.minus(ImpactSurvey.KEPT) : now, until);
+    if (!answer(one, now)) {
+      waiting.add(one);
+    }
+  }
+
+  /** Zero for a caller that expects an answer at once, such as that of the metrics. */
+  static Duration waitForServices(Request request) {
+    return Duration.ofMillis(
+        Math.min(request.timeoutMillis(), ImpactQuestion.LONGEST_WAIT.toMillis()));
+  }
+
+  /** Returns whether it has replied. */
+  private boolean answer(Waiting one, Moment now) {
+    List<Impact> impacts = survey.ask(one.scope(), one.since(), one.until(), now);
+    if (impacts != null) {
+      Situation at = cluster.situation(now);
+      tell(one.reply(), at == null ? null : simulate(one.request(), at, impacts));
+    }
+    return impacts != null;
+  }
+
+  private static void tell(Reply reply, @Nullable Response response) {
     if (response == null) {
       reply.again();
     } else {
@@ -74,10 +127,11 @@ public final class ExplainHandler implements RequestHandler {
           ? new FailoverList(cluster, recorder).response(request)
           : null;
     }
-    Situation at = cluster.situation(now);
-    if (at == null) {
-      return null;
-    }
+    return null;
+  }
+
+  private Response simulate(Request request, Situation at, List<Impact> impacts) {
+    Moment now = at.now();
     LossViews losses =
         new LossViews(
             cluster,
@@ -86,13 +140,15 @@ public final class ExplainHandler implements RequestHandler {
             at,
             recorder.history(),
             group -> status.failedDrills(group, now),
-            rollingOut.getAsBoolean());
-    return new Simulation(cluster, pair, at, losses).response(request);
+            rollingOut.getAsBoolean(),
+            impacts);
+    return new Simulation(cluster, pair, at, losses, impacts).response(request);
   }
 
   @Override
   public void step(Moment now) {
     recorder.step(now, group -> !cluster.agreed().spec().isDeclared(group));
+    waiting.removeIf(one -> answer(one, now));
     if (removalsDue == null || !now.isBefore(removalsDue)) {
       removalsDue = now.plus(Duration.ofSeconds(1));
       recorder.endOutages(this::isRemoved, clock.wall(), now);
@@ -106,7 +162,19 @@ public final class ExplainHandler implements RequestHandler {
   }
 
   @Override
+  public boolean answered(Message.Answer answer, Moment now) {
+    return survey.answered(answer, now);
+  }
+
+  @Override
+  public Moment nextWake(Moment now, Moment atLatest) {
+    return waiting.isEmpty() ? atLatest : atLatest.min(now.plus(LOOK_AGAIN));
+  }
+
+  @Override
   public void close() {
     recorder.save();
+    waiting.forEach(one -> one.reply().with(Outcomes.stopping()));
+    waiting.clear();
   }
 }

@@ -67,6 +67,7 @@ final class Forwarded {
     boolean later = request.kv() != null && request.kv().after() != null;
     return request.command().changesTheCluster()
         || request.command() == Command.EVENTS
+        || request.command() == Command.SIMULATE
         || (request.command() == Command.KV_WATCH && !later);
   }
 

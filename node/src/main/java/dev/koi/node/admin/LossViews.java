@@ -7,6 +7,7 @@ import dev.koi.core.elector.Situation;
 import dev.koi.core.failover.ExpectedOutage;
 import dev.koi.core.failover.FailoverHistory;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.impact.Impact;
 import dev.koi.core.message.Failover;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -21,6 +22,7 @@ import dev.koi.core.status.Zone;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.GroupNames;
 import dev.koi.node.status.PairProblems;
+import dev.koi.wire.api.ImpactView;
 import dev.koi.wire.api.LossView;
 import dev.koi.wire.api.SimulationView;
 import java.util.ArrayList;
@@ -44,6 +46,7 @@ final class LossViews {
   private final Map<GroupName, List<Failover>> history;
   private final Map<GroupName, List<NodeName>> failedDrills = new TreeMap<>();
   private final boolean rollingOut;
+  private final List<Impact> impacts;
 
   LossViews(
       ClusterView cluster,
@@ -52,7 +55,8 @@ final class LossViews {
       Situation at,
       FailoverHistory history,
       Function<GroupName, List<NodeName>> failedDrills,
-      boolean rollingOut) {
+      boolean rollingOut,
+      List<Impact> impacts) {
     facts.groups().forEach(group -> this.failedDrills.put(group, failedDrills.apply(group)));
     this.cluster = cluster;
     this.pair = pair;
@@ -65,6 +69,7 @@ final class LossViews {
             group -> this.failedDrills.getOrDefault(group, List.of()));
     this.history = history.entries().stream().collect(Collectors.groupingBy(Failover::group));
     this.rollingOut = rollingOut;
+    this.impacts = impacts;
   }
 
   Loss.Control control(List<Peer> lost) {
@@ -82,7 +87,7 @@ final class LossViews {
     zones.forEach(zone -> losses.add(of(zone)));
     String gateway = cluster.self().configuration().cluster().gateway();
     if (gateway != null) {
-      losses.add(view(gateway, LossView.GATEWAY, forecast.ofGateway()));
+      losses.add(view(gateway, LossView.GATEWAY, forecast.ofGateway(), List.of()));
     }
     String summary = summary(losses);
     if (!zones.isEmpty() && !facts.withoutZone().isEmpty()) {
@@ -90,16 +95,23 @@ final class LossViews {
           " No zone is set on %s, so the rows of the zones may be wrong."
               .formatted(GroupNames.list(facts.withoutZone()));
     }
-    return new SimulationView(SimulationView.VERSION, summary, List.of(), List.of(), losses, null);
+    return new SimulationView(
+        SimulationView.VERSION,
+        summary,
+        List.of(),
+        List.of(),
+        losses,
+        null,
+        ImpactView.of(impacts));
   }
 
   LossView of(Peer lost) {
     String kind = lost.card().elector() && !lost.card().runner() ? LossView.WITNESS : LossView.NODE;
-    return view(lost.card().name().text(), kind, loss(List.of(lost)));
+    return view(lost.card().name().text(), kind, loss(List.of(lost)), List.of(lost));
   }
 
   LossView of(Zone lost) {
-    return view(lost.name().text(), LossView.ZONE, loss(lost.nodes()));
+    return view(lost.name().text(), LossView.ZONE, loss(lost.nodes()), lost.nodes());
   }
 
   /** A failover is no obstacle, because a node that shuts down hands its groups over. */
@@ -144,9 +156,19 @@ final class LossViews {
         stopping.isEmpty()
             ? "The services survive each single loss"
             : "A service stops with the loss of any of: " + GroupNames.list(stopping);
-    return risking.isEmpty()
+    List<String> local = names(losses, loss -> LossView.AT_RISK.equals(loss.otherData()));
+    List<String> unknown = names(losses, loss -> LossView.UNKNOWN.equals(loss.otherData()));
+    String risks =
+        about("Acknowledged writes are at risk on", risking)
+            + about("Data that koi does not replicate is at risk on", local)
+            + about("koi does not know what data is at risk on", unknown);
+    return risks.isEmpty()
         ? service + (stopping.isEmpty() ? ", and no" : ". No") + " acknowledged write is at risk."
-        : service + ". Acknowledged writes are at risk on " + GroupNames.list(risking) + ".";
+        : service + "." + risks;
+  }
+
+  private static String about(String text, List<String> names) {
+    return names.isEmpty() ? "" : " " + text + " " + GroupNames.list(names) + ".";
   }
 
   private static List<String> names(List<LossView> losses, Predicate<LossView> which) {
@@ -156,13 +178,21 @@ final class LossViews {
         .toList();
   }
 
-  private LossView view(String name, String kind, Loss loss) {
+  private LossView view(String name, String kind, Loss loss, List<Peer> lost) {
+    List<Impact> own =
+        impacts.stream()
+            .filter(
+                each ->
+                    lost.stream()
+                        .anyMatch(p -> facts.agreed().group(each.group()).isHeldBy(p.id())))
+            .toList();
     List<ExpectedOutage> outages =
         loss.groups(Loss.Service.INTERRUPTED).stream().map(group -> outage(group, loss)).toList();
     Long maxLag = loss.maxLags().values().stream().max(Long::compare).orElse(null);
     boolean zone = kind.equals(LossView.ZONE);
     List<String> why = sentences(loss, zone, _ -> true);
     why.addAll(writes(loss, zone));
+    why.addAll(SimulatedImpacts.sentences(own));
     return new LossView(
         name,
         kind,
@@ -178,7 +208,8 @@ final class LossViews {
             ? LossView.UNLIMITED
             : maxLag == null ? LossView.NONE : LossView.LIMITED,
         maxLag,
-        why);
+        why,
+        SimulatedImpacts.otherData(own));
   }
 
   private ExpectedOutage outage(GroupName group, Loss loss) {

@@ -8,6 +8,7 @@ import dev.koi.core.elector.Forecast;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.impact.Impact;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
@@ -33,6 +34,7 @@ import dev.koi.node.status.ReplicaProblems;
 import dev.koi.node.status.ZoneNames;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExplainRequest;
+import dev.koi.wire.api.ImpactView;
 import dev.koi.wire.api.LossView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
@@ -59,6 +61,7 @@ final class Simulation {
   private final PairProblems pair;
   private final Situation at;
   private final LossViews losses;
+  private final List<Impact> impacts;
   private final List<Move> moves = new ArrayList<>();
 
   /** Each text has {@code %s} where its groups go. */
@@ -66,7 +69,13 @@ final class Simulation {
 
   private final List<String> warnings = new ArrayList<>();
 
-  Simulation(ClusterView cluster, PairProblems pair, Situation at, LossViews losses) {
+  Simulation(
+      ClusterView cluster,
+      PairProblems pair,
+      Situation at,
+      LossViews losses,
+      List<Impact> impacts) {
+    this.impacts = impacts;
     this.cluster = cluster;
     this.pair = pair;
     this.at = at;
@@ -102,7 +111,7 @@ final class Simulation {
         ExplainRequest.MAINTENANCE.equals(action)
             ? Request.maintenance(true, request.group(), request.node(), Duration.ZERO)
             : request.group() == null
-                ? Request.about(Command.DRAIN, request.node())
+                ? drain(request)
                 : Request.ofGroup(Command.MOVE, request.group(), request.node());
     return switch (new Plans(cluster).plan(order, at)) {
       case Plan.Refused(Response answer) ->
@@ -114,6 +123,12 @@ final class Simulation {
       case Plan.Accepted plan ->
           order.command() == Command.MAINTENANCE ? maintenance(plan) : order(order, plan);
     };
+  }
+
+  private static Request drain(Request request) {
+    return request.zone() == null
+        ? Request.about(Command.DRAIN, request.node())
+        : Request.ofZone(Command.DRAIN, request.zone(), null);
   }
 
   /** Returns the summary. */
@@ -233,9 +248,10 @@ final class Simulation {
     }
     Forecast forecast = Forecast.ofOrder(at, plan.changes(), groups);
     forecast.outcomes().forEach((group, outcome) -> add(group, outcome, forecast.after(), false));
+    String drained = order.zone() == null ? order.node() : "zone " + order.zone();
     return view(
         order.command() == Command.DRAIN
-            ? "If " + order.node() + " were drained, " + count() + "."
+            ? "If " + drained + " were drained, " + count() + "."
             : "If " + order.group() + " were moved to " + order.node() + ", " + count() + ".");
   }
 
@@ -375,11 +391,12 @@ final class Simulation {
 
   private Response view(
       String summary, List<LossView> lost, SimulationView.@Nullable Reboot reboot) {
-    List<String> all = new ArrayList<>();
+    List<String> all = new ArrayList<>(SimulatedImpacts.sentences(impacts));
     ofGroups.forEach((text, groups) -> all.add(text.formatted(GroupNames.list(groups))));
     all.addAll(warnings);
     return Response.simulate(
-        new SimulationView(SimulationView.VERSION, summary, moves, all, lost, reboot));
+        new SimulationView(
+            SimulationView.VERSION, summary, moves, all, lost, reboot, ImpactView.of(impacts)));
   }
 
   private @Nullable String masterOf(GroupName group) {

@@ -55,6 +55,9 @@ final class Waits {
     if (request.command() == Command.EVENTS && cluster.leader() != null) {
       return EventList.patience(request).plus(STATUS_PATIENCE);
     }
+    if (request.command() == Command.SIMULATE && cluster.leader() != null) {
+      return ExplainHandler.waitForServices(request).plus(STATUS_PATIENCE);
+    }
     if (request.command() == Command.EXPORT || request.command() == Command.CONFIG_HISTORY) {
       return DEFINITION_PATIENCE;
     }

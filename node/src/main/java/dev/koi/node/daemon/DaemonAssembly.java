@@ -20,6 +20,8 @@ import dev.koi.node.admin.EventsHandler;
 import dev.koi.node.admin.ExplainHandler;
 import dev.koi.node.admin.FromAfar;
 import dev.koi.node.admin.GroupDeclarer;
+import dev.koi.node.admin.ImpactHandler;
+import dev.koi.node.admin.ImpactSurvey;
 import dev.koi.node.admin.JoinService;
 import dev.koi.node.admin.KeyPlanHandler;
 import dev.koi.node.admin.KeyUpdateHandler;
@@ -152,6 +154,7 @@ final class DaemonAssembly {
   final Reloading reloading;
   final ConfigurationUpdates configuration;
   final PrepareAgent prepareAgent;
+  final ImpactHandler impacts;
   final PrepareRequests prepareRequests;
   final DrillAgent drills;
   final ProbeMonitor probes;
@@ -321,6 +324,8 @@ final class DaemonAssembly {
     definitionAgent =
         new DefinitionAgent(
             cluster, ports, updates, drills, reloading::order, reporting::sequence, diary);
+    impacts = new ImpactHandler(cluster, ports, updates);
+    ImpactSurvey survey = new ImpactSurvey(cluster, post, ports.entropy());
     definitions =
         new DefinitionHandler(
             cluster,
@@ -329,6 +334,7 @@ final class DaemonAssembly {
             store::replica,
             declarations,
             definitionAgent,
+            survey,
             post,
             ports.entropy(),
             diary);
@@ -364,7 +370,8 @@ final class DaemonAssembly {
     router.register(new LocalHandler(cluster, status, runner::leaseView, post, ports.entropy()));
     router.register(
         new ExplainHandler(
-            cluster, ports.clock(), failovers, health, status, definitions::isRollingOut));
+            cluster, ports.clock(), failovers, health, status, survey, definitions::isRollingOut));
+    router.register(impacts);
     router.register(new EventsHandler(new EventList(cluster, chronicle)));
     OrderHandler orders = new OrderHandler(cluster, state, controller, diary);
     router.register(orders);

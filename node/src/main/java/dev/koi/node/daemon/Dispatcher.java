@@ -81,6 +81,7 @@ final class Dispatcher {
         node.probes.probed(p, now);
         node.prepareAgent.probed(p, now);
       }
+      case Event.Assessed a -> node.impacts.assessed(a);
       case Event.FromSockets s -> {
         node.connections.reported(s.result(), now);
         due = false;

@@ -27,7 +27,7 @@ record CommandRoute(Command command, TokenRole role, List<String> parameters) {
           read(Command.GROUP_SHOW, "group"),
           read(Command.WHY, "group"),
           read(Command.FAILOVERS, "group", "last"),
-          read(Command.SIMULATE, "action", "node", "group", "zone"),
+          read(Command.SIMULATE, "action", "node", "group", "zone", "timeoutMillis"),
           read(Command.MEMBER_LIST),
           read(Command.UPGRADE_STATUS),
           read(Command.PACKAGE_STATUS, "group"),

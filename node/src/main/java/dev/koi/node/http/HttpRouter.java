@@ -2,6 +2,7 @@ package dev.koi.node.http;
 
 import static java.util.concurrent.CompletableFuture.completedFuture;
 
+import dev.koi.core.impact.ImpactQuestion;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.EventView;
 import dev.koi.wire.api.EventsRequest;
@@ -41,6 +42,7 @@ final class HttpRouter {
   private static final Duration READ_LIMIT = Duration.ofSeconds(6);
 
   private static final Duration WATCH_LIMIT = Request.LONGEST_WATCH.plus(READ_LIMIT);
+  private static final Duration SIMULATION_LIMIT = ImpactQuestion.LONGEST_WAIT.plus(READ_LIMIT);
   private static final Duration ORDER_LIMIT = Duration.ofHours(1);
   private static final long TOKEN_RECHECK_SECONDS = 5;
 
@@ -169,7 +171,8 @@ final class HttpRouter {
       return completedFuture(stream(call, request));
     }
     boolean waits = route.command() == Command.KV_WATCH || request.timeoutMillis() > 0;
-    return (waits ? daemon.ask(request, WATCH_LIMIT) : daemon.read(request, READ_LIMIT))
+    Duration limit = route.command() == Command.SIMULATE ? SIMULATION_LIMIT : WATCH_LIMIT;
+    return (waits ? daemon.ask(request, limit) : daemon.read(request, READ_LIMIT))
         .thenApply(DaemonAnswer::view);
   }
 

@@ -8,6 +8,7 @@ import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.ImpactCall;
 import dev.koi.node.port.Prober;
 import dev.koi.node.real.BackgroundThreads;
 import dev.koi.node.real.ImmediateExit;
@@ -77,6 +78,12 @@ public final class ServiceProber implements Prober, AutoCloseable {
             });
     running.put(ticket, task);
     threads.execute(task);
+  }
+
+  @Override
+  public void assess(long ticket, ImpactCall call) {
+    ServiceImpacts impacts = new ServiceImpacts(call, guard, threads);
+    threads.execute(() -> inbox.accept(new Event.Assessed(ticket, impacts.ask())));
   }
 
   @Override

@@ -7,8 +7,8 @@ import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.ServiceType;
 import dev.koi.services.DatabaseTemplates;
+import dev.koi.services.DeclaredScripts;
 import dev.koi.services.FolderScan;
-import dev.koi.services.PrepareScript;
 import dev.koi.services.ServiceChecks;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -49,7 +49,7 @@ final class ServiceConfigurer {
     installed.errors().forEach(error -> errors.add(error.toString()));
     ServiceSpec configured =
         scripts.with(
-            PrepareScript.declared(
+            DeclaredScripts.declared(
                 found.path(), DatabaseTemplates.marked(found.path(), found.conf().options())));
     ServiceSpec adapted =
         configured.adapted(

@@ -21,6 +21,7 @@ import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.time.Moment;
+import dev.koi.node.admin.ImpactSurvey;
 import dev.koi.node.events.Diary;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.ChangeAnswer;
@@ -59,12 +60,14 @@ final class ChangeDraft {
       Supplier<Set<NodeName>> members,
       Function<Target, @Nullable DeclarationPlan> declarations,
       Function<Moment, DrillAdmission.Facts> drillFacts,
+      ImpactSurvey survey,
       Diary diary) {}
 
   private record Waiting(ChangeRequest request, Request envelope, Reply reply, Moment until) {}
 
   private final Leader leader;
   private final Pieces pieces;
+  private final DraftImpacts impacts;
   private Target target;
   private final Moment began;
   private @Nullable NodeChannels checks;
@@ -75,6 +78,7 @@ final class ChangeDraft {
 
   ChangeDraft(Leader leader, ChangeRequest request, Moment now) {
     this.leader = leader;
+    this.impacts = new DraftImpacts(leader.survey());
     this.began = now;
     this.asked = now;
     this.pieces = new Pieces(request.bundle(), request.pieces());
@@ -203,12 +207,15 @@ final class ChangeDraft {
     if (refusal != null) {
       return Response.refused(Refusal.FAILED, refusal);
     }
-    if (!checking.isEmpty() || hasJustFallenSilent(at)) {
+    if (!checking.isEmpty() || hasJustFallenSilent(at) || impacts.isWaiting(at.now())) {
       return null;
     }
     ChangeReview review = new ChangeReview(at, log, request, plans);
     ChangeAnswer answer =
-        review.answer(target, leader.members().get(), leader.declarations().apply(target));
+        review.answer(target, leader.members().get(), leader.declarations().apply(target), impacts);
+    if (answer == null) {
+      return null;
+    }
     boolean agreed =
         answer.interruptions().isEmpty()
             || List.of(ChangeRequest.ANY, answer.digest()).contains(request.consent());

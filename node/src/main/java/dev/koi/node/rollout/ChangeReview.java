@@ -3,10 +3,12 @@ package dev.koi.node.rollout;
 import dev.koi.core.declare.DeclarationPlan;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.impact.Impact;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.DrillAdmission;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.Operation;
@@ -20,6 +22,7 @@ import dev.koi.core.rollout.Target;
 import dev.koi.core.rollout.UpgradeOffer;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
+import dev.koi.wire.api.ImpactView;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -47,6 +50,7 @@ final class ChangeReview {
   private final Map<NodeId, NodePlan> plans;
   private final Map<List<String>, List<String>> errors = new LinkedHashMap<>();
   private final Map<List<String>, List<String>> warnings = new LinkedHashMap<>();
+  private List<ImpactView> impacts = List.of();
 
   ChangeReview(
       Situation at, DefinitionLog log, ChangeRequest request, Map<NodeId, NodePlan> plans) {
@@ -85,13 +89,16 @@ final class ChangeReview {
   }
 
   /**
-   * The answer, short of starting the change.
+   * The answer, short of starting the change; null while the services have not answered.
    *
    * @param members the nodes that the store knows
    * @param declarations what the new settings would do to the agreed groups; null if they stay
    */
-  ChangeAnswer answer(
-      Target target, Set<NodeName> members, @Nullable DeclarationPlan declarations) {
+  @Nullable ChangeAnswer answer(
+      Target target,
+      Set<NodeName> members,
+      @Nullable DeclarationPlan declarations,
+      DraftImpacts services) {
     plans.forEach(
         (id, plan) -> {
           String node = at.heard().nameOf(id, at.agreed()).text();
@@ -128,6 +135,11 @@ final class ChangeReview {
     if (procedure.changesNothing(preview)) {
       return answer(ChangeAnswer.State.UNCHANGED, List.of(), List.of());
     }
+    List<Impact> answers = services.of(preview.scope(), at.now());
+    if (answers == null) {
+      return null;
+    }
+    noteImpacts(answers);
     if (isStoreBehind()) {
       note(
           warnings,
@@ -141,6 +153,17 @@ final class ChangeReview {
       interruptions.add("and " + more + " more");
     }
     return answer(ChangeAnswer.State.PLANNED, preview.steps(), interruptions);
+  }
+
+  /** The probe of a drill names the same work, which is printed once. */
+  private void noteImpacts(List<Impact> answers) {
+    impacts = ImpactView.of(answers);
+    for (Impact impact : answers) {
+      if (impact.isCaution()) {
+        warnings.remove(List.of("", DrillAdmission.interrupts(impact.text())));
+        note(warnings, null, "", NodePlan.CAUTION + impact.words());
+      }
+    }
   }
 
   /** The faults that the change must not be blamed for; null if they cannot be stored. */
@@ -287,7 +310,8 @@ final class ChangeReview {
         notes(warnings),
         DefinitionViews.steps(steps.subList(0, Math.min(steps.size(), MAX_STEPS))),
         interruptions,
-        offers().isEmpty() ? null : offers());
+        offers().isEmpty() ? null : offers(),
+        impacts);
   }
 
   private static List<ChangeAnswer.Note> notes(Map<List<String>, List<String>> notes) {

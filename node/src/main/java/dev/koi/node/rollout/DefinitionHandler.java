@@ -17,6 +17,7 @@ import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.DeclarationServer;
+import dev.koi.node.admin.ImpactSurvey;
 import dev.koi.node.admin.RequestHandler;
 import dev.koi.node.base.Post;
 import dev.koi.node.controller.ClusterState;
@@ -71,6 +72,7 @@ public final class DefinitionHandler implements RequestHandler {
   private final Supplier<@Nullable KeyValueStore> replica;
   private final DeclarationServer declarations;
   private final DefinitionAgent agent;
+  private final ImpactSurvey survey;
   private final Post post;
   private final Entropy entropy;
   private final Diary diary;
@@ -106,6 +108,7 @@ public final class DefinitionHandler implements RequestHandler {
       Supplier<@Nullable KeyValueStore> replica,
       DeclarationServer declarations,
       DefinitionAgent agent,
+      ImpactSurvey survey,
       Post post,
       Entropy entropy,
       Diary diary) {
@@ -115,6 +118,7 @@ public final class DefinitionHandler implements RequestHandler {
     this.replica = replica;
     this.declarations = declarations;
     this.agent = agent;
+    this.survey = survey;
     this.post = post;
     this.entropy = entropy;
     this.diary = diary;
@@ -252,6 +256,7 @@ public final class DefinitionHandler implements RequestHandler {
                   member::nodeNames,
                   this::declarations,
                   this::drillFacts,
+                  survey,
                   diary),
               new DrillRechecks(store, archive, sender),
               new ProbeMoves(controller, archive::withdraw, diary));

@@ -23,6 +23,7 @@ class OpenApiTest {
           "key update",
           "backup read",
           "backup list",
+          "impact",
           "handover",
           "handover status",
           "definition change",

@@ -3,11 +3,15 @@ package dev.koi.node.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.drill.ProbeCall;
+import dev.koi.core.impact.Impact;
+import dev.koi.core.impact.ImpactQuestion;
+import dev.koi.core.impact.ImpactQuestion.Occasion;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.ImpactCall;
 import dev.koi.services.ServiceConf;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -161,5 +165,39 @@ class ServiceProberTest {
     assertThat(warnings).singleElement().asString().endsWith("busy");
     assertThat(Files.readAllLines(folder.resolve("steps")))
         .containsExactly("verify", "discard", "discard", "discard", "verify");
+  }
+
+  private List<String> impacts(String conf) throws InterruptedException {
+    var question = new ImpactQuestion(new NodeName("a"), GroupName.DEFAULT, Occasion.MOVE);
+    try (ServiceProber prober = new ServiceProber(question::node, folder, events::add)) {
+      prober.assess(
+          1, new ImpactCall(question, call(ProbeCall.Step.USE, conf).services(), true, List.of()));
+      return ((Event.Assessed) events.take()).impacts().stream().map(Impact::words).toList();
+    }
+  }
+
+  @Test
+  void theScriptImpactRunsOnlyIfDeclaredAndItsAnswersOutlastItsFailure() throws Exception {
+    script(
+        "impact",
+        "echo KOI_BUSY a job; echo KOI_LOSES $KOI_IMPACT $KOI_IS_PROMOTED; echo Broken.; exit 1");
+    assertThat(impacts("")).containsExactly("koi does not know what db on a would lose");
+    assertThat(impacts("impact_timeout 14s"))
+        .containsExactly(
+            "db on a would lose move 1",
+            "db on a would interrupt a job",
+            "db on a cannot say what it would lose: Broken");
+  }
+
+  @Test
+  void aMissingOrHangingScriptImpactIsNoAnswer() throws Exception {
+    assertThat(impacts("impact_timeout 50ms"))
+        .singleElement()
+        .asString()
+        .endsWith("impact is missing or not executable");
+    script("impact", "exec sleep 600");
+    assertThat(impacts("impact_timeout 50ms"))
+        .containsExactly(
+            "db on a cannot say what it would lose: its script impact did not end within 50ms");
   }
 }

@@ -158,14 +158,17 @@ public final class GroupStorage {
   Map<String, String> checkVariables(@Nullable Integer priority, List<Leftover> declared) {
     Stream<Leftover> ofServices =
         promotedBefore(priority).flatMap(member -> NestedMounts.of(member.options()).stream());
-    String mounts =
-        Stream.concat(ofServices, declared.stream())
-            .filter(leftover -> leftover.kind() == Leftover.Kind.MOUNT)
-            .map(Leftover::name)
-            .filter(path -> !path.startsWith("/dev/"))
-            .distinct()
-            .collect(Collectors.joining("\n"));
-    return Map.of(DEVICES, devices(priority), MOUNTS, mounts);
+    return Map.of(DEVICES, devices(priority), MOUNTS, mountPoints(ofServices, declared));
+  }
+
+  /** The value of {@code KOI_GROUP_MOUNTS}. */
+  public static String mountPoints(Stream<Leftover> ofServices, List<Leftover> declared) {
+    return Stream.concat(ofServices, declared.stream())
+        .filter(leftover -> leftover.kind() == Leftover.Kind.MOUNT)
+        .map(Leftover::name)
+        .filter(path -> !path.startsWith("/dev/"))
+        .distinct()
+        .collect(Collectors.joining("\n"));
   }
 
   private String devices(@Nullable Integer priority) {

@@ -46,6 +46,7 @@ public final class TemplateCatalog {
           "provides",
           "caution",
           "one_per_node",
+          "loses_nothing",
           "environment_prefix",
           "next");
 
@@ -114,6 +115,11 @@ public final class TemplateCatalog {
     return name.isEmpty() || !names().contains(name)
         ? List.of()
         : each(manifest(name), "caution").stream().map(TemplateCatalog::caution).toList();
+  }
+
+  /** Whether a service from this template has no data or work that a node could take with it. */
+  public static boolean losesNothing(String name) {
+    return has(name) && "true".equals(value(manifest(name), "loses_nothing"));
   }
 
   /** The variables that the script {@code reload} of this template puts into force. */

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param revision the one that is, or would be, rolled out
  * @param interruptions what would stop or be removed while it runs
  * @param upgrade what each node says about an upgrade; null for any other change
+ * @param impacts the services' answers; each that is a caution is also among the warnings
  */
 @Json
 public record ChangeAnswer(
@@ -28,7 +29,12 @@ public record ChangeAnswer(
     List<Note> warnings,
     List<DefinitionView.Step> steps,
     List<String> interruptions,
-    @Nullable List<UpgradeOffer> upgrade) {
+    @Nullable List<UpgradeOffer> upgrade,
+    List<ImpactView> impacts) {
+
+  public ChangeAnswer {
+    impacts = Checks.laterList(impacts, "impacts");
+  }
 
   /** How far the change is. */
   public enum State {
@@ -55,7 +61,7 @@ public record ChangeAnswer(
   /** An answer without a plan. */
   public static ChangeAnswer of(State state, int need, List<String> nodes, long revision) {
     return new ChangeAnswer(
-        state, need, nodes, revision, List.of(), List.of(), List.of(), List.of(), null);
+        state, need, nodes, revision, List.of(), List.of(), List.of(), List.of(), null, List.of());
   }
 
   /** The warnings about which a user on a terminal is asked. */
@@ -69,7 +75,7 @@ public record ChangeAnswer(
 
   public ChangeAnswer in(State next) {
     return new ChangeAnswer(
-        next, need, nodes, revision, errors, warnings, steps, interruptions, upgrade);
+        next, need, nodes, revision, errors, warnings, steps, interruptions, upgrade, impacts);
   }
 
   /** Names the interruptions, so that consent to them is consent to no others. */

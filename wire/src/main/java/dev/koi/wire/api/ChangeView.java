@@ -16,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param difference as the text shows it
  * @param interruptions what stops or is removed while it runs
  * @param upgrade only of {@code koi replica upgrade}
+ * @param impacts what the services would lose or interrupt
  */
 @Json
 public record ChangeView(
@@ -30,7 +31,8 @@ public record ChangeView(
     List<String> interruptions,
     List<String> errors,
     List<String> warnings,
-    @Nullable Upgrade upgrade) {
+    @Nullable Upgrade upgrade,
+    List<ImpactView> impacts) {
 
   public static final int VERSION = 1;
 

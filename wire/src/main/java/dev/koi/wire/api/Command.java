@@ -126,6 +126,7 @@ public enum Command {
       "config history", LEADER, READ, 3, NOTHING, "the definition's revisions and its roll-out"),
   CANCEL("cancel", LEADER, ORDER, 4, NOTHING, "stop the running roll-out or operation"),
   BACKUP_LIST("backup list", NODE, ORDER, 4, NOTHING, "the backups that one node can read"),
+  IMPACT("impact", NODE, ORDER, 6, NOTHING, "what one node's services would lose"),
   DEFINITION_CHANGE(
       "definition change", LEADER, ORDER, 3, NOTHING, "check or begin a roll-out or restart"),
   DEFINITION_NODE("definition node", NODE, ORDER, 3, NOTHING, "one node's part of a roll-out");
@@ -235,7 +236,7 @@ public enum Command {
 
   /** Whether it is a step of a roll-out, which can be repeated without harm. */
   public boolean isAboutRollouts() {
-    return this == DEFINITION_CHANGE || this == DEFINITION_NODE;
+    return this == DEFINITION_CHANGE || this == DEFINITION_NODE || this == IMPACT;
   }
 
   /** Whether it is about the store, and says what in a {@link KvRequest}. */

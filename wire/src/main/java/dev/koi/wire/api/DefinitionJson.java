@@ -5,6 +5,8 @@ import dev.koi.core.drill.DrillProgress;
 import dev.koi.core.drill.DrillProofs;
 import dev.koi.core.drill.DrillRecord;
 import dev.koi.core.drill.DrillResult;
+import dev.koi.core.impact.Impact;
+import dev.koi.core.impact.ImpactQuestion;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -64,6 +66,8 @@ import org.jspecify.annotations.Nullable;
   NodePlan.class,
   NodePlan.Finding.class,
   TakenAddress.class,
+  Impact.class,
+  ImpactQuestion.class,
   GroupChange.class,
   ServiceChange.class
 })

@@ -41,7 +41,9 @@ public record ExplainRequest(@Nullable Integer last, @Nullable String action) {
       require(action == null, command.word() + " takes no action");
       return;
     }
-    require(!hasZone || KILL.equals(action), "only the action kill takes a zone");
+    require(
+        !hasZone || KILL.equals(action) || DRAIN.equals(action),
+        "only the actions kill and drain take a zone");
     switch (action) {
       case KILL, DRAIN ->
           require((hasNode || hasZone) && !hasGroup, action + " needs a node, and takes no group");

@@ -20,6 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param maxLag the highest limit of the groups that may lose writes up to one; null if there are
  *     none
  * @param why one sentence for each effect
+ * @param otherData what koi does not replicate: {@value #NONE}, {@value #UNKNOWN} or {@value
+ *     #AT_RISK}; null from an older leader
  */
 @Json
 public record LossView(
@@ -31,7 +33,8 @@ public record LossView(
     boolean outageIsMinimum,
     String writesAtRisk,
     @Nullable Long maxLag,
-    List<String> why) {
+    List<String> why,
+    @Nullable String otherData) {
 
   public static final String NODE = "node";
   public static final String WITNESS = "witness";
@@ -45,6 +48,8 @@ public record LossView(
   public static final String NONE = "none";
   public static final String LIMITED = "limited";
   public static final String UNLIMITED = "unlimited";
+  public static final String UNKNOWN = "unknown";
+  public static final String AT_RISK = "at risk";
 
   public LossView {
     Checks.present(lost, "lost");

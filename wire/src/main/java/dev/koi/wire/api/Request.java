@@ -289,7 +289,7 @@ public record Request(
   }
 
   /** The same step with its argument, and how long it may take; zero: the daemon's own bound. */
-  public Request with(String text, Duration timeout) {
+  public Request with(@Nullable String text, Duration timeout) {
     return new Request(
         version, command, node, group, reason, force, noWait, timeout.toMillis(), on, kv, events, by,
         forMillis, summary, page, acceptDataLoss, text, explain, zone);

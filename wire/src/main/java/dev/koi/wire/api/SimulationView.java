@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param losses with the action all, each single loss; with kill, that of the node or zone; else
  *     none
  * @param reboot whether the node can be rebooted now; null unless the action is kill with a node
+ * @param impacts what the services would lose or interrupt; they are asked only if the request has
+ *     timeoutMillis
  */
 @Json
 public record SimulationView(
@@ -20,7 +22,8 @@ public record SimulationView(
     List<Move> moves,
     List<String> warnings,
     List<LossView> losses,
-    @Nullable Reboot reboot) {
+    @Nullable Reboot reboot,
+    List<ImpactView> impacts) {
 
   public static final int VERSION = 1;
 
@@ -30,6 +33,7 @@ public record SimulationView(
     moves = Checks.list(moves, "moves");
     warnings = Checks.list(warnings, "warnings");
     losses = Checks.laterList(losses, "losses");
+    impacts = Checks.laterList(impacts, "impacts");
   }
 
   /**

@@ -11,6 +11,7 @@ import dev.koi.drivers.mariadb.action.Check;
 import dev.koi.drivers.mariadb.action.Copy;
 import dev.koi.drivers.mariadb.action.Follow;
 import dev.koi.drivers.mariadb.action.HandBack;
+import dev.koi.drivers.mariadb.action.Impact;
 import dev.koi.drivers.mariadb.action.Prepare;
 import dev.koi.drivers.mariadb.action.Probe;
 import dev.koi.drivers.mariadb.action.Promote;
@@ -77,6 +78,7 @@ public final class MariadbDriver implements Driver {
       case "list-backups" -> new Backup(db).list();
       case "restore" -> new Restore(db).run();
       case "upgrade" -> new Upgrade(db).run();
+      case "impact" -> new Impact(db).run();
       case "probe" -> new Probe(db).run();
       case "copy" -> new Copy(db).run();
       default -> throw new Failure("The MariaDB driver has no action " + call.action() + ".");

@@ -13,6 +13,7 @@ import dev.koi.drivers.postgresql.action.Check;
 import dev.koi.drivers.postgresql.action.Copy;
 import dev.koi.drivers.postgresql.action.Follow;
 import dev.koi.drivers.postgresql.action.HandBack;
+import dev.koi.drivers.postgresql.action.Impact;
 import dev.koi.drivers.postgresql.action.ListBackups;
 import dev.koi.drivers.postgresql.action.PoolerPause;
 import dev.koi.drivers.postgresql.action.Prepare;
@@ -69,6 +70,7 @@ public final class PostgresqlDriver implements Driver {
       case "upgrade" -> new Upgrade(pg).run();
       case "list-backups" -> new ListBackups(pg).run();
       case "copy" -> new Copy(pg).run();
+      case "impact" -> new Impact(pg).run();
       case "probe" -> new Probe(pg).run();
       case "hand-back" -> new HandBack(pg).run();
       case "reinit" -> {

@@ -2,6 +2,7 @@
 
 const TOKEN_KEY = "koi-token";
 const READ_TIMEOUT_MS = 4000;
+const SERVICES_TIMEOUT_MS = 15000;
 const ROLES = ["viewer", "operator", "admin"];
 
 export class ApiError extends Error {
@@ -54,6 +55,15 @@ export function takeTokenFromAddress() {
 /** @template T @param {string} route @param {Record<string, string>} query @returns {Promise<T>} */
 export function read(route, query = {}) {
   return call(`${route}?${new URLSearchParams(query)}`, { signal: AbortSignal.timeout(READ_TIMEOUT_MS) });
+}
+
+/**
+ * A simulation waits until the services have said what they would lose.
+ * @param {Record<string, string>} query @returns {Promise<Simulation>}
+ */
+export function simulate(query) {
+  const all = new URLSearchParams({ ...query, timeoutMillis: `${SERVICES_TIMEOUT_MS}` });
+  return call(`simulate?${all}`, { signal: AbortSignal.timeout(SERVICES_TIMEOUT_MS + READ_TIMEOUT_MS) });
 }
 
 /** @param {string} route @param {object} parameters @returns {Promise<{message: string}>} */

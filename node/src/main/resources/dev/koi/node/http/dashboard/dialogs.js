@@ -1,7 +1,7 @@
 // The details of a group or node, and the orders about them. Each order is previewed or confirmed.
 
 import { advisedOrders, commandsIn } from "./advice.js";
-import { ApiError, hasToken, lacksRole, learnRole, order, read, setToken } from "./api.js";
+import { ApiError, hasToken, lacksRole, learnRole, order, read, setToken, simulate } from "./api.js";
 import { button, byId, clock, element, message, restoreFocus } from "./dom.js";
 import { nodeNotes } from "./matrix.js";
 
@@ -253,8 +253,7 @@ function maintenanceButton(on, name, scope) {
 async function preview(title, action, scope) {
   const body = show(title, element("p", { class: "muted" }, "This is a preview. Nothing has changed."));
   try {
-    /** @type {Simulation} */
-    const simulation = await read("simulate", { action, ...scope });
+    const simulation = await simulate({ action, ...scope });
     const moves = simulation.moves.map((move) => [
       move.group,
       move.from ?? "none",

@@ -1,6 +1,6 @@
 // What the loss of each node and zone, or of the gateway, would do: `koi simulate --all`.
 
-import { ApiError, hasToken, read } from "./api.js";
+import { ApiError, hasToken, simulate } from "./api.js";
 import { byId, duration, element, message, syncChildren } from "./dom.js";
 
 const COMPACT = new Intl.NumberFormat("en", { notation: "compact" });
@@ -8,8 +8,7 @@ const COMPACT = new Intl.NumberFormat("en", { notation: "compact" });
 export async function refreshLosses() {
   if (!hasToken()) return show("Enter a token to see what the loss of each node would do.", []);
   try {
-    /** @type {Simulation} */
-    const simulation = await read("simulate", { action: "all" });
+    const simulation = await simulate({ action: "all" });
     show(simulation.summary, simulation.losses);
   } catch (error) {
     if (!(error instanceof ApiError)) throw error;
@@ -27,16 +26,23 @@ function show(summary, losses) {
 /** @param {Loss} loss */
 function row(loss) {
   const stops = loss.service === "stops";
-  const writes = loss.writesAtRisk === "limited" ? `up to ${COMPACT.format(loss.maxLag ?? 0)}` : null;
+  const risky = loss.writesAtRisk === "unlimited" || loss.otherData === "at risk";
   return element(
     "tr",
     {},
     element("th", { scope: "row" }, loss.kind === "node" ? loss.lost : `${loss.kind} ${loss.lost}`),
     element("td", stops ? { class: "bad" } : {}, loss.service),
     element("td", {}, stops ? "-" : outage(loss)),
-    element("td", loss.writesAtRisk === "unlimited" ? { class: "bad" } : {}, writes ?? loss.writesAtRisk),
+    element("td", risky ? { class: "bad" } : {}, writes(loss)),
     element("td", {}, ...message(loss.why.join(" "))),
   );
+}
+
+/** @param {Loss} loss */
+function writes(loss) {
+  if (loss.writesAtRisk === "limited") return `up to ${COMPACT.format(loss.maxLag ?? 0)}`;
+  if (loss.writesAtRisk !== "none") return loss.writesAtRisk;
+  return loss.otherData === "at risk" ? "unreplicated" : (loss.otherData ?? "unknown");
 }
 
 /** @param {Loss} loss */

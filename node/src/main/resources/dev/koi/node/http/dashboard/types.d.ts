@@ -98,6 +98,7 @@ interface Loss {
   outageMillis: number | null;
   outageIsMinimum: boolean;
   writesAtRisk: string;
+  otherData?: string | null;
   maxLag: number | null;
   why: string[];
 }

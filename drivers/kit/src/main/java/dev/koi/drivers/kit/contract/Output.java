@@ -24,9 +24,19 @@ public interface Output {
     line("KOI_REPAIRED " + text.replace('\n', ' '));
   }
 
-  /** Names work that a drill would interrupt. */
+  /** Names work that a change of master would interrupt. */
   default void busy(List<String> work) {
     work.stream().limit(5).forEach(text -> line("KOI_BUSY " + text.replace('\n', ' ')));
+  }
+
+  /** Names what the occasion of the script {@code impact} loses for certain. */
+  default void loses(String text) {
+    line("KOI_LOSES " + text.replace('\n', ' '));
+  }
+
+  /** Names what that occasion may lose or damage. */
+  default void endangers(String text) {
+    line("KOI_ENDANGERS " + text.replace('\n', ' '));
   }
 
   /** Adds to each progress why the work is done, for {@code koi status} and {@code koi why}. */

@@ -85,6 +85,14 @@ public final class Checklist {
     }
   }
 
+  /** Prints the last result of a check that cannot run now, if its situation began like this. */
+  public synchronized void repeat(Output out, String name, String situationStart) {
+    Result last = results.get(name);
+    if (last != null && last.situation().startsWith(situationStart)) {
+      last.lines().forEach(out::line);
+    }
+  }
+
   /** The findings outlast the driver, so that its restart does not hide a problem for a moment. */
   private static Result load(Path file) {
     String text = Disk.read(file);

@@ -26,9 +26,8 @@ public record SchemaCheck(Instance db) {
     if (db.conditions().isDue("survey", Duration.ofMinutes(5))) {
       db.inBackground("The survey of the tables", SchemaCheck::survey);
     }
-    String found = Disk.read(db.file(Marker.SURVEY));
-    String tables = Text.before(found, "\n");
-    String memory = Text.before(Text.after(found, "\n"), "\n");
+    String tables = otherTables();
+    String memory = memoryTables();
     if (!memory.isEmpty()) {
       db.out()
           .finding(
@@ -46,6 +45,15 @@ public record SchemaCheck(Instance db) {
                   "A crash can lose commits in tables that are not InnoDB: " + tables,
                   "run ALTER TABLE ... ENGINE=InnoDB, or set the parameter allow_other_engines"));
     }
+  }
+
+  /** Some tables that were not InnoDB at the last survey. */
+  public String otherTables() {
+    return Text.before(Disk.read(db.file(Marker.SURVEY)), "\n");
+  }
+
+  public String memoryTables() {
+    return Text.before(Text.after(Disk.read(db.file(Marker.SURVEY)), "\n"), "\n");
   }
 
   private static void survey(Instance db) {

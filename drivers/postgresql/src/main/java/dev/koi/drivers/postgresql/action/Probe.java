@@ -72,7 +72,7 @@ public final class Probe {
     }
   }
 
-  private static String unsafeSlotsQuery() {
+  static String unsafeSlotsQuery() {
     return Psql.script("unsafe-slots") + "SELECT :'unsafe_slots';";
   }
 

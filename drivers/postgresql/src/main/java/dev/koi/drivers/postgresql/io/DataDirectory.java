@@ -101,18 +101,25 @@ public record DataDirectory(Instance pg) {
 
   /** Of the unlogged relations, only a table has an empty initialization fork. */
   public boolean hasUnloggedRows() {
+    return !databasesWithUnloggedRows().isEmpty();
+  }
+
+  /** Their OIDs. */
+  public List<String> databasesWithUnloggedRows() {
     Stream<Path> tablespaces =
         Disk.list(pg.data("pg_tblspc")).stream().flatMap(link -> Disk.list(link).stream());
     return Stream.concat(Stream.of(pg.data("base")), tablespaces)
         .flatMap(folder -> Disk.list(folder).stream())
-        .anyMatch(
+        .filter(
             database ->
                 Disk.anyName(
                     database,
                     name ->
                         name.endsWith("_init")
                             && !Disk.hasContent(database.resolve(name))
-                            && Disk.hasContent(database.resolve(Text.before(name, "_")))));
+                            && Disk.hasContent(database.resolve(Text.before(name, "_")))))
+        .map(database -> database.getFileName().toString())
+        .toList();
   }
 
   /** The highest timeline that has a history file. */

@@ -213,8 +213,10 @@ public record HealthRules(Invocation call, ServerFacts server) {
                       + value,
                   "bring them back; max_slot_wal_keep_size limits the WAL that is kept for them");
           case "lacks" ->
-              Finding.problem(
+              new Finding(
                       "POSTGRESQL_MACHINE_INCOMPLETE",
+                      // A standby counts as a warning all the same, and is the last successor.
+                      server.isPrimary() ? Finding.Severity.WARNING : Finding.Severity.CRITICAL,
                       "A database %s not work on %s, which lacks %s"
                           .formatted(server.isPrimary() ? "does" : "would", node, value),
                       "give all nodes the same packages, locales and folders, or drop what uses"

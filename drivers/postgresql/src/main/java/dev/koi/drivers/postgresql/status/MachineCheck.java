@@ -28,9 +28,18 @@ public record MachineCheck(Instance pg) {
 
   /** Returns what a database would not work without, or nothing. It fails if it cannot tell. */
   public String lacking() {
+    return fact("lacks");
+  }
+
+  /** Returns the collations in use that have another version on this machine, or nothing. */
+  public String changedCollations() {
+    return fact("collations");
+  }
+
+  private String fact(String name) {
     Map<String, String> facts = new TreeMap<>();
     find(List.of(), facts::put);
-    return facts.getOrDefault("lacks", "");
+    return facts.getOrDefault(name, "");
   }
 
   private void find(List<String> known, BiConsumer<String, String> facts) {

@@ -7,6 +7,7 @@ import dev.koi.drivers.postgresql.facts.RepositoryNote;
 import dev.koi.drivers.postgresql.facts.ServerFacts;
 import dev.koi.drivers.postgresql.io.FormerDirectories;
 import dev.koi.drivers.postgresql.io.Instance;
+import dev.koi.drivers.postgresql.io.MasterView;
 import dev.koi.drivers.postgresql.io.Monitor;
 import dev.koi.drivers.postgresql.io.ReplicationRole;
 import dev.koi.drivers.postgresql.io.Repository;
@@ -18,6 +19,8 @@ import java.nio.file.Files;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 
 /**
@@ -27,6 +30,8 @@ import java.util.function.Function;
 public final class Requirements {
   private final Checklist checklist = new Checklist();
   private final RestoreCheck restore = new RestoreCheck();
+  private final AtomicReference<Optional<MasterView>> lastMaster =
+      new AtomicReference<>(Optional.empty());
 
   /** The checks that are quick, and run within {@code status}. */
   List<Runnable> immediate(
@@ -74,10 +79,18 @@ public final class Requirements {
               out -> new StandbyCheck(at.apply(out)).run()));
       if (Pooler.anyListed(pg.call())) {
         items.add(
-            new Item("poolers", "its poolers", out -> new SuccessorPoolers(at.apply(out)).run()));
+            new Item(
+                "poolers",
+                "its poolers",
+                out -> new SuccessorPoolers(at.apply(out)).run(lastMaster)));
       }
     }
-    if (state != ServerFacts.State.IDLE) {
+    String server = new Server(pg).lockFile().pid() + " " + rules.server().isPrimary() + " ";
+    if (state == ServerFacts.State.IDLE
+        || (!rules.server().isPrimary() && !pg.call().hasOtherMaster())) {
+      // A failover chooses among the standbys by these findings, so they outlast the master.
+      List.of("poolers", "machine").forEach(name -> checklist.repeat(pg.out(), name, server));
+    } else {
       items.add(
           new Item(
               "machine",
@@ -92,14 +105,7 @@ public final class Requirements {
               "what a restore has left",
               out -> new FormerDirectories(at.apply(out)).removeUnfinishedRestore()));
     }
-    String situation =
-        new Server(pg).lockFile().pid()
-            + " "
-            + rules.server().isPrimary()
-            + " "
-            + pg.call().master()
-            + " "
-            + pg.call().featureLevel();
+    String situation = server + pg.call().master() + " " + pg.call().featureLevel();
     checklist.report(pg.call(), pg.out(), pg.conditions(), situation, items);
   }
 }

@@ -10,12 +10,15 @@ import dev.koi.drivers.postgresql.plan.Pooler;
 import dev.koi.drivers.postgresql.plan.PoolerRules;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /** Checks on a standby that the poolers would serve again if it became master. */
 public record SuccessorPoolers(Instance pg) {
 
-  void run() {
-    MasterView.ask(pg).ifPresent(master -> obstacles(master).forEach(pg.out()::finding));
+  /** While the master is silent its last answer counts, because a failover may follow. */
+  void run(AtomicReference<Optional<MasterView>> last) {
+    last.set(MasterView.ask(pg).or(last::get));
+    last.get().ifPresent(master -> obstacles(master).forEach(pg.out()::finding));
   }
 
   /** A pooler that the master cannot reach is not paused, so it is no obstacle. */
@@ -36,7 +39,7 @@ public record SuccessorPoolers(Instance pg) {
         return Optional.empty();
       }
       return Optional.of(
-          Finding.problem(
+          Finding.critical(
               "POSTGRESQL_POOLER_LACKS_SERVER",
               pooler.subject() + " would not find a master on " + node,
               "add the address of " + node + " to the parameter servers of the service pgbouncer"));

@@ -1,0 +1,41 @@
+package dev.koi.cli.request;
+
+import dev.koi.core.impact.ImpactQuestion;
+import dev.koi.core.name.GroupName;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.ExplainRequest;
+import dev.koi.wire.api.ImpactView;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import dev.koi.wire.api.SimulationView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.function.Function;
+
+/** Finds out what a move or a drain would lose, by having the leader simulate it. */
+final class OrderImpacts {
+
+  private OrderImpacts() {}
+
+  static boolean appliesTo(Command command) {
+    return command == Command.MOVE || command == Command.PROMOTE || command == Command.DRAIN;
+  }
+
+  /** None without a simulation: the order's own answer then says what is wrong. */
+  static List<ImpactView> of(Request order, Function<Request, Response> sender) {
+    boolean drains = order.command() == Command.DRAIN;
+    var explain = new ExplainRequest(null, drains ? ExplainRequest.DRAIN : ExplainRequest.MOVE);
+    String group = Objects.requireNonNullElse(order.group(), GroupName.DEFAULT.text());
+    Request simulation =
+        order.zone() == null
+            ? Request.ofExplain(Command.SIMULATE, drains ? null : group, order.node(), explain)
+            : Request.ofZone(Command.SIMULATE, order.zone(), explain);
+    Duration wait =
+        order.timeoutMillis() == 0
+            ? ImpactQuestion.LONGEST_WAIT
+            : Duration.ofMillis(order.timeoutMillis());
+    SimulationView view = sender.apply(simulation.with(null, wait)).simulate();
+    return view == null ? List.of() : view.impacts();
+  }
+}

@@ -1,0 +1,100 @@
+package dev.koi.node.admin;
+
+import dev.koi.core.drill.ProbeCall;
+import dev.koi.core.guard.Leftover;
+import dev.koi.core.impact.Impact;
+import dev.koi.core.impact.ImpactQuestion;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.time.Moment;
+import dev.koi.node.port.Entropy;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.ImpactCall;
+import dev.koi.node.port.Ports;
+import dev.koi.node.port.Prober;
+import dev.koi.node.runner.ServiceUpdates;
+import dev.koi.node.status.ClusterView;
+import dev.koi.node.status.Reply;
+import dev.koi.services.NestedMounts;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.DefinitionJson;
+import dev.koi.wire.api.ImpactAnswer;
+import dev.koi.wire.api.MalformedResponse;
+import dev.koi.wire.api.Refusal;
+import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/** Has this node's services answer the leader's questions. It changes nothing. */
+public final class ImpactHandler implements RequestHandler {
+
+  /** Each runs scripts, which may hang until their time-out. */
+  private static final int MAX_AT_ONCE = 2 * ImpactSurvey.MAX_IN_FLIGHT;
+
+  private final ClusterView cluster;
+  private final @Nullable Prober prober;
+  private final ServiceUpdates services;
+  private final Entropy entropy;
+  private final Map<Long, Reply> running = new TreeMap<>();
+
+  public ImpactHandler(ClusterView cluster, Ports ports, ServiceUpdates services) {
+    this.cluster = cluster;
+    this.prober = ports.files().prober();
+    this.entropy = ports.entropy();
+    this.services = services;
+  }
+
+  @Override
+  public Set<Command> commands() {
+    return Set.of(Command.IMPACT);
+  }
+
+  @Override
+  public void handle(Request request, Moment deadline, Moment now, Reply reply) {
+    try {
+      ask(DefinitionJson.read(ImpactQuestion.class, request.argument()), reply);
+    } catch (MalformedResponse e) {
+      reply.with(Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage())));
+    }
+  }
+
+  private void ask(ImpactQuestion question, Reply reply) {
+    GroupName group = question.group();
+    List<ProbeCall.Service> all =
+        services.services(group).stream()
+            .map(each -> new ProbeCall.Service(each.name(), each.folder(), each.options()))
+            .toList();
+    if (prober == null
+        || cluster.agreed().maintenance(group)
+        || cluster.agreed().maintenance(group, cluster.self().id())) {
+      reply.with(answer(List.of(Impact.of(question, null, Impact.Kind.UNKNOWN, ""))));
+    } else if (running.size() >= MAX_AT_ONCE) {
+      reply.with(Response.refused(Refusal.OVERLOADED, "too many questions at once"));
+    } else {
+      List<Leftover> declared = NestedMounts.declared(cluster.self().configuration(), group);
+      long ticket = entropy.draw();
+      running.put(ticket, reply);
+      prober.assess(ticket, new ImpactCall(question, all, services.isMaster(group), declared));
+    }
+  }
+
+  public void assessed(Event.Assessed event) {
+    Reply reply = running.remove(event.ticket());
+    if (reply != null) {
+      reply.with(answer(event.impacts()));
+    }
+  }
+
+  @Override
+  public void close() {
+    running.values().forEach(reply -> reply.with(Outcomes.stopping()));
+    running.clear();
+  }
+
+  private static Response answer(List<Impact> impacts) {
+    return Response.done(DefinitionJson.pack(ImpactAnswer.class, new ImpactAnswer(impacts)));
+  }
+}
