@@ -25,16 +25,15 @@ x509_extensions = extensions
 [names]
 commonName = supplied
 [extensions]
-subjectAltName = IP:127.0.0.1
 """
 
 
-def self_signed(certificate, key, form="pkcs8", days=(-1, 90)):
+def self_signed(certificate, key, form="pkcs8", days=(-1, 90), names="IP:127.0.0.1"):
     """Replaces both files. days: the beginning and the end of the validity, from now."""
     start, end = ((datetime.now(UTC) + timedelta(days=day)).strftime("%Y%m%d%H%M%SZ") for day in days)
     with tempfile.TemporaryDirectory(dir=key.parent) as name:
         folder = Path(name)
-        (folder / "conf").write_text(SIGNING, encoding="ascii")
+        (folder / "conf").write_text(f"{SIGNING}subjectAltName = {names}\n", encoding="ascii")
         (folder / "index").touch()
         sign = ["ca", "-config", "conf", "-batch", "-notext", "-selfsign", "-keyfile", "key", "-in", "csr"]
         for words in (

@@ -12,10 +12,14 @@ class PostgresqlCase(ClusterCase):
     witnesses = ()
 
     @classmethod
+    def new_site(cls):
+        return PostgresqlSite(cls.names, cls.witnesses)
+
+    @classmethod
     def setUpClass(cls):
         if (reason := missing_for_postgresql()) is not None:
             raise unittest.SkipTest(reason)
-        cls.site = PostgresqlSite(cls.names, cls.witnesses)
+        cls.site = cls.new_site()
         cls.addClassCleanup(cls.site.remove)
 
     def begin(self, times, **writer_options):

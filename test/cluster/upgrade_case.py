@@ -1,12 +1,16 @@
 """What the tests of PostgreSQL's major upgrade share."""
 
 import json
+import os
+import subprocess
+import sys
 import unittest
+from pathlib import Path
 
 from replica_case import ReplicaCase
 
 from harness import conda
-from harness.machines import demo
+from harness.machines import ROOT, demo
 
 
 class UpgradeCase(ReplicaCase):
@@ -19,6 +23,13 @@ class UpgradeCase(ReplicaCase):
         super().setUpClass()
         if cls.site.version != "15":
             raise unittest.SkipTest("needs PostgreSQL 15 as the installed version")
+
+    @classmethod
+    def use_recent_pgbackrest(cls):
+        """That of Debian 13, which knows the later versions."""
+        command = [sys.executable, "-m", "harness.debian_13", "pgbackrest"]
+        program = Path(subprocess.check_output(command, cwd=ROOT / "test", text=True).splitlines()[-1])
+        cls.site.environment["PATH"] = f"{program.parents[2] / 'programs'}:{os.environ['PATH']}"
 
     def operate(self, *words, code=0):
         """The rehearsal and the clones take minutes on a busy machine."""

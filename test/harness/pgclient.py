@@ -83,7 +83,7 @@ class Connection:
     ) -> None:
         self.timeout = timeout
         with network_namespace(namespace):
-            options = f"{conninfo} sslmode=disable gssencmode=disable"
+            options = f"sslmode=disable gssencmode=disable {conninfo}"
             self.handle = ctypes.c_void_p(libpq().PQconnectStart(options.encode()))
             libpq().PQsetNoticeProcessor(self.handle, IGNORE_NOTICE, None)
             try:

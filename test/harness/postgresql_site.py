@@ -11,7 +11,7 @@ from pathlib import Path
 from typing import Any
 
 from harness.case import lacking
-from harness.machines import Site, demo
+from harness.machines import Machine, Site, demo
 from harness.network import run
 from harness.pgclient import Connection, DatabaseError, Writer, server_programs
 
@@ -84,12 +84,15 @@ class DatabaseSite(Site):
                 tokens = tokens or re.findall(r"koi1-\S+", self.execute(first, "koi", "join-token", *CONF))
                 role = () if name in self.data_nodes else ("--witness",)
                 self.execute(name, "koi", "join", tokens.pop(0), *role, *self.zone(name), *CONF)
-            conf = self[name].conf
-            conf.write_text(re.sub(r"(?ms)^time \{.*?\}\n", "", conf.read_text()) + times)
+            self.set_times(name, times)
             if services and name in self.data_nodes:
                 self.execute(name, "koi", "service", "add", self.template)
                 self.execute(name, "koi", "service", "add", "vip", f"{VIP}/24")
             self[name].start()
+
+    def set_times(self, name, times):
+        conf = self[name].conf
+        conf.write_text(re.sub(r"(?ms)^time \{.*?\}\n", "", conf.read_text()) + times)
 
     def apply_first(self, definition):
         """After an installation without services."""
@@ -166,13 +169,27 @@ class PostgresqlSite(DatabaseSite):
     def __init__(self, names=("a", "b", "c"), witnesses=()):
         super().__init__(names, witnesses)
         self.version = server_programs().parent.name
-        image = self[self.data_nodes[0]].folder / "postgresql"
+        image = self.install_package(self.data_nodes[0])
+        for name in self.data_nodes[1:]:
+            run("cp", "-a", image, self[name].folder)
+
+    def install_package(self, name):
+        image = self[name].folder / "postgresql"
         for part in ("etc", "run", "lib", "log", "shm"):
             (image / part).mkdir(parents=True)
             shutil.chown(image / part, "postgres", "postgres")
-        self.execute(self.data_nodes[0], "pg_createcluster", self.version, "main", "--", "--no-sync")
-        for name in self.data_nodes[1:]:
-            run("cp", "-a", image, self[name].folder)
+        self.execute(name, "pg_createcluster", self.version, "main", "--", "--no-sync")
+        return image
+
+    def reinstall(self, name):
+        """Replaces a machine that is off by one that has only the packages."""
+        for file in self[name].folder.glob("postgresql/lib/*/*/postmaster.pid"):
+            end_killed_server(file)
+        shutil.rmtree(self[name].folder)
+        self.machines[name] = Machine(self, name)
+        for part in ("etc", "etc/services"):
+            (self[name].folder / part).chmod(0o755)
+        self.install_package(name)
 
     def data(self, name):
         return self[name].folder / "postgresql/lib" / self.version / "main"

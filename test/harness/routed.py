@@ -31,6 +31,13 @@ class RoutedSubnets:
         self.network.connect(who, switch, f"{self.addresses[who]}/24", device="lan")
         run("ip", "-n", self.network.machine(who), "route", "add", "default", "via", gateway)
 
+    def readdress(self, who: str, address: str) -> None:
+        """Gives the machine another address of its subnet."""
+        self.network.readdress(who, "lan", f"{self.addresses[who]}/24", f"{address}/24")
+        self.addresses[who] = address
+        gateway = f"10.9.{self.subnet_of[who]}.254"
+        run("ip", "-n", self.network.machine(who), "route", "replace", "default", "via", gateway)
+
     def switch(self, who: str) -> str:
         """For the faults of Network. Unplugging ROUTER from it cuts the whole subnet off."""
         return f"net{self.subnet_of[who]}"

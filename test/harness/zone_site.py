@@ -37,9 +37,11 @@ class ZoneSite(RoutedSite):
 
 
 class PostgresqlZones(ZoneSite, PostgresqlSite):
+    login = "user=app password=app-secret dbname=app"
+
     def target(self, nodes: Sequence[str]) -> str:
         hosts = ",".join(map(self.address, nodes))
-        return f"host={hosts} target_session_attrs=read-write user=app password=app-secret dbname=app"
+        return f"host={hosts} target_session_attrs=read-write {self.login}"
 
     def connect(self, timeout: float = 60) -> pgclient.Connection:
         running = [machine.name for machine in self.running() if machine.name in self.data_nodes]

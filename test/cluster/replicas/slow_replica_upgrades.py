@@ -1,10 +1,7 @@
 """`koi replica upgrade` for PostgreSQL, as the manual describes it."""
 
-import os
 import subprocess
-import sys
 import time
-from pathlib import Path
 
 from manual import blocks, run_block
 from poolers import CONSOLE_PASSWORD, recent_pgbouncer, write_own_pooler
@@ -12,7 +9,6 @@ from slow_replica_backups import BackupCase
 from upgrade_case import UpgradeCase
 
 from harness import conda
-from harness.machines import ROOT
 from harness.pgbench import Pgbench
 from harness.versions import HANDOVER_LEASE
 
@@ -27,9 +23,7 @@ class PooledTest(UpgradeCase, BackupCase):
     @classmethod
     def setUpClass(cls):
         super().setUpClass()
-        command = [sys.executable, "-m", "harness.debian_13", "pgbackrest"]
-        program = Path(subprocess.check_output(command, cwd=ROOT / "test", text=True).splitlines()[-1])
-        cls.site.environment["PATH"] = f"{program.parents[2] / 'programs'}:{os.environ['PATH']}"
+        cls.use_recent_pgbackrest()
 
     def definition(self, *keys):
         secret = f'secret pooler.password {{ text "{CONSOLE_PASSWORD}" }}'
