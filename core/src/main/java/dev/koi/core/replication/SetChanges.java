@@ -24,7 +24,7 @@ public final class SetChanges {
   /** How long a standby may be silent or not following before the master stops waiting for it. */
   public static final Duration GRACE = Duration.ofSeconds(3);
 
-  /** The same while its {@code follow} is running, as after each failover. */
+  /** The same from the start of its {@code follow} until it has reported a position. */
   public static final Duration GRACE_WHILE_JOINING = Duration.ofSeconds(5);
 
   /** Older branches are merged, which can only make more replicas count as diverged. */
@@ -152,6 +152,7 @@ public final class SetChanges {
       return null;
     }
     return standby.equals(new Condition.NotFollowing(ReplicaReport.State.JOINING))
+            || standby instanceof Condition.Pending
         ? GRACE_WHILE_JOINING
         : GRACE;
   }

@@ -22,6 +22,13 @@ class SetChangesTest {
   private static final Epoch EPOCH = new Epoch(1);
 
   @Test
+  void theEndOfFollowDoesNotShortenTheGraceOfAStandby() {
+    assertThat(SetChanges.grace(new Condition.Pending()))
+        .isEqualTo(SetChanges.grace(new Condition.NotFollowing(ReplicaReport.State.JOINING)))
+        .isGreaterThan(SetChanges.grace(new Condition.NotHeard()));
+  }
+
+  @Test
   void aGrantWithoutProofPutsAllEarlierDataAtStake() {
     assertThat(grant(steady(), 2, 50).mayLackWritesOf(EPOCH)).isFalse();
     assertThat(steady().mayLackWritesOf(Epoch.NONE)).as("data from before koi").isTrue();
