@@ -100,8 +100,7 @@ class RenewalExchangeTest {
     assertThat(cluster.node("d").inspect().agreed().groups()).isEqualTo(groups);
   }
 
-  @Test
-  void theStatusCountsEveryElectorThroughoutAPauseOfSeconds() {
+  private GroupCluster withSlowHeartbeats() {
     Duration heartbeat = Duration.ofMillis(1_500);
     Timing lease =
         Timing.of(
@@ -111,6 +110,24 @@ class RenewalExchangeTest {
         new Profile("relaxed", lease, heartbeat, Duration.ofSeconds(10), heartbeat, election);
     GroupCluster cluster = cluster(3, slow, settings -> settings);
     cluster.world.pass(Duration.ofSeconds(90));
+    return cluster;
+  }
+
+  @Test
+  void aNewLeaderDoesNotBlameTheDiskOfADeadNode() {
+    GroupCluster cluster = withSlowHeartbeats();
+    cluster.world.said.clear();
+    leader(cluster).crash();
+    cluster.world.pass(Duration.ofSeconds(40));
+
+    assertThat(cluster.world.said)
+        .anyMatch(line -> line.startsWith("leads term"))
+        .noneMatch(line -> line.contains("answers heartbeats"));
+  }
+
+  @Test
+  void theStatusCountsEveryElectorThroughoutAPauseOfSeconds() {
+    GroupCluster cluster = withSlowHeartbeats();
 
     for (int i = 0; i < 40; i++) {
       cluster.world.pass(Duration.ofMillis(250));

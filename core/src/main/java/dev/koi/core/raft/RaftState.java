@@ -105,13 +105,16 @@ public record RaftState(
    *
    * @param match through here its disk has the leader's log
    * @param silent how long nothing was heard from it
+   * @param answered false until it has answered this leader; its silence counts from the election
    */
-  public record Follower(long match, Duration silent) {}
+  public record Follower(long match, Duration silent, boolean answered) {}
 
   /** Null if this member does not lead, or the other is none. */
   public @Nullable Follower follower(MemberId member, Moment now) {
     Progress peer = role instanceof Role.Leader leader ? leader.peers().get(member) : null;
-    return peer == null ? null : new Follower(peer.match(), now.since(peer.signs().heard()));
+    return peer == null
+        ? null
+        : new Follower(peer.match(), now.since(peer.signs().heard()), peer.signs().answered());
   }
 
   /** Whether a snapshot is on its way to the disk: no other may be begun. */

@@ -31,9 +31,10 @@ class RaftStateTest {
     a.propose("x");
     a.pass(30);
     assertThat(a.state.last()).isEqualTo(2);
-    assertThat(a.state.follower(B, a.now())).isEqualTo(new RaftState.Follower(1, Duration.ofMillis(30)));
+    assertThat(a.state.follower(B, a.now()))
+        .isEqualTo(new RaftState.Follower(1, Duration.ofMillis(30), true));
     a.ack("b", 2);
-    assertThat(a.state.follower(B, a.now())).isEqualTo(new RaftState.Follower(2, Duration.ZERO));
+    assertThat(a.state.follower(B, a.now())).isEqualTo(new RaftState.Follower(2, Duration.ZERO, true));
     assertThat(a.state.follower(Council.member("d"), a.now())).as("no member").isNull();
     assertThat(Lone.of("a", "b").state.follower(B, a.now())).as("does not lead").isNull();
   }

@@ -46,7 +46,7 @@ public final class StoreProgress {
     Map<MemberId, Stall> next = new TreeMap<>();
     for (MemberId voter : raft.members().voters()) {
       RaftState.Follower follower = raft.follower(voter, now);
-      if (follower != null && follower.silent().compareTo(patience) <= 0) {
+      if (follower != null && follower.answered() && follower.silent().compareTo(patience) <= 0) {
         next.put(
             voter,
             followers.getOrDefault(voter, Stall.NONE).observe(follower.match(), raft.last(), now));
