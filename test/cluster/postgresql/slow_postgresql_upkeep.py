@@ -34,7 +34,8 @@ class UpkeepTest(BusyCase):
 
     def test_each_damage_to_the_role_and_the_probe_is_repaired(self):
         a, b = self.a, self.b
-        (a.service / "service.conf").write_text("probe_interval 5s\n")
+        (a.service / "service.conf").touch(0o000)  # as for a service with tls_key
+        a.variables["KOI_PROBE_INTERVAL_MS"] = 5000
         self.form_with("", b)
         self.probe("setup")
         a.sql(
@@ -59,7 +60,7 @@ class UpkeepTest(BusyCase):
 
         a.sql("ALTER SCHEMA koi_probe OWNER TO former")
         a.await_checked(a, "POSTGRESQL_PROBE_DAMAGED")
-        (a.service / "service.conf").write_text("")
+        del a.variables["KOI_PROBE_INTERVAL_MS"]
         a.sql("DROP SCHEMA koi_probe CASCADE")
         a.await_no_problem(a)
         self.assertEqual("", a.sql("SELECT to_regnamespace('koi_probe')"))

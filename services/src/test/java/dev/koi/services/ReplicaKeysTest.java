@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.config.text.LagAmounts;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.replication.OtherZone;
+import dev.koi.core.runner.ServiceSetup;
+import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.BackupSchedule;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.StandbyOf;
@@ -51,6 +54,20 @@ class ReplicaKeysTest {
         .isEqualTo(new StandbyOf(new GroupName("db"), 512L));
     assertThat(options("settings {\n b \"x = y\"\n a.c 1\n}").settingsVariable())
         .isEqualTo(Map.of("KOI_SETTINGS", "a.c=1\nb=x = y\n"));
+  }
+
+  @Test
+  void scriptsLearnOfProbingWithoutReadingTheFile() {
+    assertThat(variables("probe_interval 5s")).containsEntry("KOI_PROBE_INTERVAL_MS", "5000");
+    assertThat(variables("replicated true")).isEmpty();
+  }
+
+  private Map<String, String> variables(String keys) {
+    var name = new ServiceName("db");
+    var spec =
+        new ServiceSpec(
+            name, null, false, "/db", Map.of(), false, null, options(keys), ServiceSetup.PLAIN);
+    return spec.environment();
   }
 
   @Test

@@ -186,6 +186,10 @@ public record ServiceSpec(
     String prefix = options.user() == null ? "" : "KOI_ENV_";
     Map<String, String> variables = new TreeMap<>(options.settingsVariable());
     variables.putAll(setup.groupVariables());
+    Duration probing = options.probing().interval();
+    if (probing != null) {
+      variables.put("KOI_PROBE_INTERVAL_MS", Long.toString(probing.toMillis()));
+    }
     options.environment().forEach((variable, value) -> variables.put(prefix + variable, value));
     return variables;
   }

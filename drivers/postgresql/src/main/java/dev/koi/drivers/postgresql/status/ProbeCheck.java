@@ -2,22 +2,17 @@ package dev.koi.drivers.postgresql.status;
 
 import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.io.Command;
-import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.plan.Parameters;
-import java.util.regex.Pattern;
 
 /** Restores the probe's tables on the master. The daemon sets them up only once in an epoch. */
 record ProbeCheck(Instance pg) {
-  private static final Pattern PROBING = Pattern.compile("(?m)^[^;#\\n]*\\bprobe_interval\\b");
-
   void run() {
     // Without probe_interval the administrator may drop them, since each drill makes them again.
-    if (!pg.has(Marker.PROBED)
-        || !PROBING.matcher(Disk.read(pg.serviceFile("service.conf"))).find()) {
+    if (!pg.has(Marker.PROBED) || pg.call().get("KOI_PROBE_INTERVAL_MS").isEmpty()) {
       return;
     }
     String state = Psql.script("probe-published") + Psql.script("probe-state");
