@@ -237,6 +237,22 @@ class RedisDefinitionTest(DefinitionCase):
         self.assertNotEqual(stale.name, self.settle())
 
 
+class OtherDatabaseTest(DefinitionCase):
+    programs = (SERVER, "mariadbd")
+
+    def database(self, template: str) -> str:
+        nodes = "".join(f'node {n} {{ data "{self.site[n].folder}/{template}" }}\n' for n in self.names)
+        return f"service {template} {{\ntemplate {template}\nuser nobody\n{nodes}}}\n"
+
+    def test_it_needs_a_group_of_its_own(self) -> None:
+        self.begin_with(self.database(KIND))
+        other = self.database("mariadb")
+        self.assertIn("group with a new name", self.apply(other, "--dry-run", code=1)["message"])
+        self.apply(f"group default2 {{\n{other}}}\n", "--dry-run")
+        self.apply("group default { }", "--yes")
+        self.assertIn("group default has had a database", str(self.apply(other, "--dry-run")))
+
+
 class AddedDatabaseTest(DefinitionCase):
     programs = (SERVER,)
 

@@ -60,6 +60,7 @@ final class DataCheck {
         && (isUpgradeOf(after, before) || isUpgradeOf(before, after))) {
       return false; // The node was absent when a conversion ended or was taken back.
     }
+    FormerDatabase.check(plan, service, wanted.template(), after, installed());
     if (before != null && isUpgradeOf(before, after) && Files.isDirectory(before)) {
       throw new TemplateException(
           ("data: `koi replica upgrade` has replaced %s by %s, and the old version would lack all"

@@ -72,6 +72,11 @@ public final class RealDisk implements Disk, AutoCloseable {
     return Duration.ofNanos(longestFlushNanos.getAndSet(0));
   }
 
+  /** Reads a file of a state folder without taking the folder; null if it is missing. */
+  public static byte @Nullable [] peek(Path file) throws IOException {
+    return VersionFile.latest(file);
+  }
+
   @Override
   public byte @Nullable [] read(String name) throws IOException {
     return VersionFile.latest(file(name));

@@ -29,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Memory {
 
-  static final String FILE = "state";
+  public static final String FILE = "state";
 
   private static final Duration RETRY = Duration.ofSeconds(1);
 
