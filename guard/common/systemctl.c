@@ -82,13 +82,15 @@ bool is_down(const struct unit *unit) {
 int show_unit(struct unit *unit) {
   char *properties = "--property=LoadState,ActiveState,SubState,Result,Type,UnitFileState,FreezerState,"
       "ControlGroup,MainPID,ControlPID,NRestarts,InactiveExitTimestampMonotonic,TriggeredBy,Triggers,"
-      "ConsistsOf";
+      "ConsistsOf,Id,Persistent";
   int ends[2];
   must(pipe2(ends, O_CLOEXEC), "make a pipe");
   pid_t child = spawn((char *[]){"systemctl", "show", properties, "--", unit->name, NULL}, ends[1]);
   close(ends[1]);
   read_output(ends[0]);
   close(ends[0]);
+  copy_property("Id", unit->id, sizeof unit->id);
+  unit->persistent = strncmp(property("Persistent"), "yes", 3) == 0;
   copy_property("LoadState", unit->load, sizeof unit->load);
   copy_property("ActiveState", unit->active, sizeof unit->active);
   copy_property("SubState", unit->sub, sizeof unit->sub);

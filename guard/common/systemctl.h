@@ -17,6 +17,8 @@ enum relation {
 
 struct unit {
   char name[UNIT_NAME_SIZE];
+  char id[UNIT_NAME_SIZE]; /* its real name, if the other is an alias */
+  bool persistent;         /* a timer with Persistent=true */
   enum relation relation;
   char load[32], active[32], sub[32], result[32], type[32], file_state[32], freezer[32], cgroup[1024];
   pid_t main;    /* 0: none */

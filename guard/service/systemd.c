@@ -10,6 +10,7 @@
 
 #include "../common/permits.h"
 #include "../common/systemctl.h"
+#include "timer_stamps.h"
 #include "types.h"
 
 /* With a short RestartSec= a check seldom sees the pause between two runs. So a unit also fails its checks
@@ -75,6 +76,7 @@ static int unit_state(const char *name, bool expected) {
 /* The enabled triggers come first: `stop` has stopped them, and the unit may need its socket. */
 static int start_with_triggers(const char *name) {
   bool down = show_related(name, &units) == 0 && is_down(units.items);
+  exchange_stamps(&units, true);
   for (const struct unit *unit = units.items; down && unit < units.items + units.count; unit++) {
     bool wanted = unit->relation == TRIGGER && is_down(unit) && strncmp(unit->file_state, "enabled", 7) == 0;
     int code = wanted ? start_unit(unit->name) : 0;
@@ -91,6 +93,7 @@ static void permit(const char *name, const char *role) {
    gets none, because the guards may have stopped it since this check was ordered. */
 static int check_unit(const char *name, const char *role, bool expected) {
   int state = unit_state(name, expected);
+  exchange_stamps(&units, false);
   const char *active = units.items[0].active;
   if (role != NULL && strcmp(active, "active") == 0) permit(name, role);
   return state;

@@ -90,6 +90,12 @@ public final class FeatureLevel {
   /** A node says what its services would lose, and knows the key {@code impact_timeout}. */
   public static final int IMPACT = 6;
 
+  /** Nodes share the last runs of persistent timers. It is enough that they support this level. */
+  public static final int TIMER_STAMPS = 6;
+
+  /** A roll-out is stored with the running systemd units that it takes over. */
+  public static final int UNIT_TAKEOVER = 6;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 6;
 

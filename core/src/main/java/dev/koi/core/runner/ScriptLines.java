@@ -44,6 +44,7 @@ public final class ScriptLines {
         || text(NOTICE, line) != null
         || text(ADVICE, line) != null
         || text(REPAIRED, line) != null
+        || text(TimerStamps.KEYWORD, line) != null
         || line.equals(RECHECK)
         || line.equals(FREEZABLE)
         || FactLines.isFact(line);

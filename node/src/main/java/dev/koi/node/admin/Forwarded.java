@@ -59,7 +59,7 @@ final class Forwarded {
 
   /** The steps of a roll-out are many, and can be repeated without harm. */
   private static boolean isOrder(Command command) {
-    return command.changesTheCluster() && !command.isAboutKeys() && !command.isAboutRollouts();
+    return command.changesTheCluster() && !command.isAboutKeys() && !command.isRepeatable();
   }
 
   /** The later pages of a watch are there already. */

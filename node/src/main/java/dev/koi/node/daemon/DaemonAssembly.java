@@ -33,6 +33,7 @@ import dev.koi.node.admin.PackageStatusHandler;
 import dev.koi.node.admin.PeerDeathHandler;
 import dev.koi.node.admin.RequestRouter;
 import dev.koi.node.admin.StatusHandler;
+import dev.koi.node.admin.TimerRunsHandler;
 import dev.koi.node.admin.UpgradeHandler;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
@@ -380,6 +381,7 @@ final class DaemonAssembly {
     router.register(new PackageOrders(cluster, state, controller, diary));
     router.register(new PackageStatusHandler(new PackageList(cluster)));
     router.register(new UpgradeHandler(self, state, controller, store, links, diary));
+    router.register(new TimerRunsHandler(cluster, runner, post));
     router.register(keys);
     router.register(new KeyPlanHandler(cluster, store::replica, links));
     router.register(backups);

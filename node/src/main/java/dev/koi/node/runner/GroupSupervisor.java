@@ -583,6 +583,13 @@ public final class GroupSupervisor {
     deliver(workers.get(request.group()), worker -> worker.replica().requested(from, request));
   }
 
+  public void timersRan(GroupName group, String runs) {
+    GroupWorker worker = workers.get(group);
+    if (worker != null) {
+      worker.timers().received(runs, ports.clock().wall().toEpochMilli());
+    }
+  }
+
   public void positionReplied(PositionReply reply) {
     deliver(workers.get(reply.group()), worker -> worker.replica().replied(reply));
   }

@@ -36,6 +36,7 @@ import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.RunnerStep;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.runner.SuspensionRules;
+import dev.koi.core.runner.TimerStamps;
 import dev.koi.core.service.VipAddress;
 import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.tenure.HolderConditions;
@@ -100,6 +101,7 @@ final class GroupWorker implements WorkerState {
   private final GroupHandover handover;
   private final GroupReporter reporter;
   private final GroupSuspension suspension;
+  private final TimerStamps timers = new TimerStamps();
 
   private GroupAssignment assignment;
   private GroupRunner runner;
@@ -221,8 +223,10 @@ final class GroupWorker implements WorkerState {
 
   private Map<String, String> peerVariables(ServiceName service, Moment now) {
     for (ServiceSpec spec : inFolder) {
-      if (spec.options().replication() != null && spec.name().equals(service)) {
-        return replication.peerVariables(now);
+      if (spec.name().equals(service)) {
+        return spec.options().replication() == null
+            ? timers.variables(spec.options())
+            : replication.peerVariables(now);
       }
     }
     return Map.of();
@@ -248,6 +252,10 @@ final class GroupWorker implements WorkerState {
 
   ReplicaRunner replica() {
     return replication.runner();
+  }
+
+  TimerStamps timers() {
+    return timers;
   }
 
   ReplicaTies ties() {
@@ -572,6 +580,8 @@ final class GroupWorker implements WorkerState {
     }
     if (!guards.removed(end, now)) {
       diary.scripts().ended(group, end.launch(), shown, now);
+      boolean hasOtherMaster = holder.lease() == null && orders != null && orders.master() != null;
+      timers.printed(end.report().lastLines(), hasOtherMaster);
       boolean answers = shown.ending().equals(new Ending.Exited(0)); // such as a position
       replica().ended(end.launch(), answers ? end.report() : shown, now);
       if (shown.ending().equals(new Ending.Exited(1)) && suspension.excusesFailure(end.launch())) {
@@ -655,6 +665,7 @@ final class GroupWorker implements WorkerState {
       at = advance(current, at, now);
       changed = holder.tenure() != tenureBefore || services != servicesBefore || !at.equals(before);
     }
+    TimerRelay.announce(group, timers, electors, post, now);
     send(holder.announceRelease(electors, stopping != null, now), now);
     send(holder.announceUnconfirmed(electors, at, self.heartbeat(), now), now);
     record();

@@ -24,6 +24,7 @@ class OpenApiTest {
           "backup read",
           "backup list",
           "impact",
+          "timer runs",
           "handover",
           "handover status",
           "definition change",

@@ -127,6 +127,7 @@ public enum Command {
   CANCEL("cancel", LEADER, ORDER, 4, NOTHING, "stop the running roll-out or operation"),
   BACKUP_LIST("backup list", NODE, ORDER, 4, NOTHING, "the backups that one node can read"),
   IMPACT("impact", NODE, ORDER, 6, NOTHING, "what one node's services would lose"),
+  TIMER_RUNS("timer runs", NODE, ORDER, 6, A_GROUP, "when a group's persistent timers last ran"),
   DEFINITION_CHANGE(
       "definition change", LEADER, ORDER, 3, NOTHING, "check or begin a roll-out or restart"),
   DEFINITION_NODE("definition node", NODE, ORDER, 3, NOTHING, "one node's part of a roll-out");
@@ -231,12 +232,15 @@ public enum Command {
         || this == KEY_UPDATE
         || this == BACKUP_READ
         || this == BACKUP_LIST
-        || isAboutRollouts();
+        || isRepeatable();
   }
 
-  /** Whether it is a step of a roll-out, which can be repeated without harm. */
-  public boolean isAboutRollouts() {
-    return this == DEFINITION_CHANGE || this == DEFINITION_NODE || this == IMPACT;
+  /** Whether it is a step that is frequent, and can be repeated without harm. */
+  public boolean isRepeatable() {
+    return this == DEFINITION_CHANGE
+        || this == DEFINITION_NODE
+        || this == IMPACT
+        || this == TIMER_RUNS;
   }
 
   /** Whether it is about the store, and says what in a {@link KvRequest}. */

@@ -304,6 +304,6 @@ public record Request(
 
   /** Whether it does no harm to ask it again, of whomever, when no answer came. */
   public boolean mayBeRepeated() {
-    return !command.changesTheCluster() || command.isAboutRollouts() || (kv != null && kv.client() != null);
+    return !command.changesTheCluster() || command.isRepeatable() || (kv != null && kv.client() != null);
   }
 }
