@@ -135,7 +135,7 @@ class UsersUnitsTest(BlocksCase):
             machine.run(f"systemctl enable {' '.join(UNITS)} && {PACKAGE}")
         self.form_cluster(a, b)
         a.run("systemctl start queue")
-        self.assertIn("koi takes over the running queue.service", self.apply(a, DEFINITION))
+        self.assertIn("queue.service restarts on a", self.apply(a, DEFINITION))
         self.move(a)
         for machine in (a, b):
             self.await_blocked(machine, *BLOCKED)

@@ -228,7 +228,8 @@ final class SimCopy {
     GroupLayout layout = hasSettings(wanted) ? null : wanted.layout();
     NodePlan.Reload reload = layout == null ? NodePlan.Reload.NONE : NodePlan.Reload.GROUPS;
     return new DefinitionCopy.Planned(
-        new NodePlan(revision, reload, List.of(), groups, List.of(), List.of(), taken, null),
+        new NodePlan(
+            revision, reload, List.of(), groups, List.of(), List.of(), taken, null, List.of()),
         writtenBy.entrySet().stream()
             .filter(group -> target.token() != 0 && group.getValue() == target.token())
             .map(Map.Entry::getKey)
@@ -259,7 +260,15 @@ final class SimCopy {
             null);
     List<GroupChange> steps = upgrade.isReached(offer) ? List.of() : List.of(step);
     return new NodePlan(
-        0, NodePlan.Reload.NONE, List.of(), steps, List.of(), List.of(), List.of(), offer);
+        0,
+        NodePlan.Reload.NONE,
+        List.of(),
+        steps,
+        List.of(),
+        List.of(),
+        List.of(),
+        offer,
+        List.of());
   }
 
   private static boolean hasFlaw(SimDefinition wanted, List<GroupChange> groups, Flaw flaw) {

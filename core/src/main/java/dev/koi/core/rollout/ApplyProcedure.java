@@ -18,7 +18,16 @@ public final class ApplyProcedure extends Procedure {
 
   @Override
   boolean advance(RolloutTurn turn, RolloutRecord record, HealthChecks health) {
-    return new NodeByNodeRollout(turn, record, health).advance() && record.mayFinish(turn);
+    UnitTakeover takeover = turn.target.options().takeover();
+    if (takeover != null && takeover.returning()) {
+      return new UnitReturn(turn, record, takeover).advance();
+    }
+    boolean done = new NodeByNodeRollout(turn, record, health).advance() && record.mayFinish(turn);
+    if (done && takeover != null && turn.target.mode() == Target.Mode.TAKE_BACK) {
+      new UnitReturn(turn, record, takeover).begin();
+      return false;
+    }
+    return done;
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.koi.core.rollout;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,6 +28,7 @@ public record DefinitionLog(
   private static final int MAX_TEXT = 200;
 
   private static final int MAX_FAILURE = 400;
+  private static final int MAX_OUTCOMES = 2_000;
 
   public DefinitionLog {
     revisions = List.copyOf(revisions);
@@ -182,6 +184,19 @@ public record DefinitionLog(
   /** The running operation has reached its next stage. */
   public DefinitionLog with(Operation next) {
     return new DefinitionLog(current, revisions, Objects.requireNonNull(rollout).with(next), holds);
+  }
+
+  /** What has become of the units continues the cause of the failure. */
+  public DefinitionLog with(RolloutAction.ReturnUnits units) {
+    Rollout was = Objects.requireNonNull(rollout);
+    String outcomes =
+        units.outcomes().stream()
+            .map(text -> "; " + cut(text, MAX_FAILURE))
+            .collect(Collectors.joining());
+    Rollout next =
+        was.with(was.options().takingOver(units.next()))
+            .in(was.phase(), was.failure() + cut(outcomes, MAX_OUTCOMES));
+    return new DefinitionLog(current, revisions, next, holds);
   }
 
   public DefinitionLog with(Holds next) {

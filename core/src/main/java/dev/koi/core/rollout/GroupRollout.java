@@ -10,6 +10,7 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.replication.ReplicaReport;
@@ -64,6 +65,9 @@ final class GroupRollout {
     }
     if (turn.nodes.stream().noneMatch(this::hasChanged)) {
       health.noteRankingChecks(turn.at, group);
+    }
+    if (awaitsFirstMaster(pending)) {
+      return false;
     }
     if (needsAllNodes(pending) || getsFirstServices(pending)) {
       installEverywhere(pending);
@@ -367,6 +371,34 @@ final class GroupRollout {
     } else if (state.holder() == null) {
       pending.forEach(node -> record.install(turn, node, group, true));
     }
+  }
+
+  /**
+   * The nodes that run the group's units come first, so that no other node starts a second copy.
+   */
+  private boolean awaitsFirstMaster(List<RolloutTurn.Node> pending) {
+    List<NodeName> first = UnitTakeover.firstNodes(turn.target, group);
+    for (NodeName name : first) {
+      if (turn.named(name) == null) {
+        if (hasWaited("first master", options.ready())) {
+          turn.fail(new RolloutFailure.NoAnswer(name));
+        }
+        return true;
+      }
+    }
+    List<RolloutTurn.Node> due =
+        pending.stream().filter(node -> first.contains(node.name())).toList();
+    if (due.isEmpty()) {
+      return !first.isEmpty() && turn.holds.of(group) != null;
+    }
+    if (turn.holds.of(group) == null) {
+      NodeId master = Objects.requireNonNull(turn.named(first.getFirst())).id();
+      turn.hold(
+          turn.holds.with(new Holds.Manual(group, master, state.epoch(), turn.target.token())));
+    } else if (state.holder() == null) {
+      due.forEach(node -> record.install(turn, node, group, true));
+    }
+    return true;
   }
 
   private void restartHeldMaster() {

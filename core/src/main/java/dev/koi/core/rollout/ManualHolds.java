@@ -5,6 +5,7 @@ import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.NodeName;
 
 /** Keeps groups in manual mode while their {@link Holds.Manual} needs that, and then ends it. */
 final class ManualHolds {
@@ -52,6 +53,12 @@ final class ManualHolds {
   }
 
   private boolean isNeeded(Holds.Manual hold) {
+    for (NodeName name : UnitTakeover.firstNodes(turn.target, hold.group())) {
+      RolloutTurn.Node node = turn.named(name);
+      if (node == null ? !hasWaited(hold) : isAwaited(hold, node)) {
+        return true;
+      }
+    }
     NodeId master = hold.node();
     if (master != null) {
       RolloutTurn.Node node = turn.node(master);

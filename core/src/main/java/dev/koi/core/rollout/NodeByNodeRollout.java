@@ -10,7 +10,8 @@ import org.jspecify.annotations.Nullable;
  * Decides the next steps of a roll-out that has no stages of its own. The order is:
  *
  * <ol>
- *   <li>the services of new groups, which nothing runs yet;
+ *   <li>the services of new groups, which nothing runs yet, unless the group has a first master:
+ *       only a declared group can be held for that node;
  *   <li>the settings ({@link SettingsRollout});
  *   <li>the services of each group ({@link GroupRollout}), all groups side by side.
  * </ol>
@@ -55,6 +56,7 @@ record NodeByNodeRollout(RolloutTurn turn, RolloutRecord record, HealthChecks he
     for (GroupName group : turn.groups()) {
       List<RolloutTurn.Node> pending = turn.pending(group);
       if (!turn.at.agreed().spec().isDeclared(group)
+          && UnitTakeover.firstNodes(turn.target, group).isEmpty()
           && !pending.isEmpty()
           && pending.stream().allMatch(node -> addsOnly(node, group))) {
         new GroupRollout(turn, record, health, group).advance();

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param errors why the node cannot do it
  * @param taken only the leader can tell whether these are errors; each is also among the warnings
  * @param upgrade null unless the node has checked an upgrade
+ * @param running the units that the change takes over, if the node has checked it
  */
 public record NodePlan(
     long revision,
@@ -21,7 +22,8 @@ public record NodePlan(
     List<Finding> errors,
     List<String> warnings,
     List<TakenAddress> taken,
-    @Nullable UpgradeOffer upgrade) {
+    @Nullable UpgradeOffer upgrade,
+    List<RunningUnit> running) {
 
   /**
    * Begins a warning about which a user on a terminal is asked. It is part of the text, so that an
@@ -57,19 +59,20 @@ public record NodePlan(
     errors = List.copyOf(errors);
     warnings = List.copyOf(warnings);
     taken = taken == null ? List.of() : List.copyOf(taken); // An older node sends none.
+    running = running == null ? List.of() : List.copyOf(running);
   }
 
   /** A plan that only changes services. */
   public static NodePlan of(long revision, List<GroupChange> groups) {
     return new NodePlan(
-        revision, Reload.NONE, List.of(), groups, List.of(), List.of(), List.of(), null);
+        revision, Reload.NONE, List.of(), groups, List.of(), List.of(), List.of(), null, List.of());
   }
 
   /** The plan of a node that cannot make one. */
   public static NodePlan refused(long revision, String why) {
     List<Finding> errors = List.of(new Finding("", why));
     return new NodePlan(
-        revision, Reload.NONE, List.of(), List.of(), errors, List.of(), List.of(), null);
+        revision, Reload.NONE, List.of(), List.of(), errors, List.of(), List.of(), null, List.of());
   }
 
   public boolean isEmpty() {
@@ -98,11 +101,12 @@ public record NodePlan(
 
   /** The same with other steps for the groups. */
   public NodePlan with(List<GroupChange> other) {
-    return new NodePlan(revision, settings, keys, other, errors, warnings, taken, upgrade);
+    return new NodePlan(revision, settings, keys, other, errors, warnings, taken, upgrade, running);
   }
 
   /** What is left when the settings are done. */
   public NodePlan withoutSettings() {
-    return new NodePlan(revision, Reload.NONE, List.of(), groups, errors, warnings, taken, upgrade);
+    return new NodePlan(
+        revision, Reload.NONE, List.of(), groups, errors, warnings, taken, upgrade, running);
   }
 }

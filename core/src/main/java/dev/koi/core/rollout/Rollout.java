@@ -69,6 +69,11 @@ public record Rollout(
         id, phase, revision, former, next, options, startedMillis, by, failure, faults, reason);
   }
 
+  Rollout with(RolloutOptions next) {
+    return new Rollout(
+        id, phase, revision, former, operation, next, startedMillis, by, failure, faults, reason);
+  }
+
   Rollout in(Phase next, @Nullable String why) {
     return new Rollout(
         id, next, revision, former, operation, options, startedMillis, by, why, null, reason);

@@ -3,6 +3,7 @@ package dev.koi.core.rollout;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What the leader does next for a roll-out. */
@@ -28,6 +29,9 @@ public sealed interface RolloutAction {
 
   /** The holds are stored. Nothing more is decided until then. */
   record Hold(Holds holds) implements RolloutAction {}
+
+  /** The units that are still to be started are stored, with what has become of the others. */
+  record ReturnUnits(UnitTakeover next, List<String> outcomes) implements RolloutAction {}
 
   /** The roll-out stops. */
   record Fail(RolloutFailure why) implements RolloutAction {}

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * @param attended true if a person answers the questions, and else null. Only a person can agree to
  *     restarting a master whose standbys do not work: scripts with {@code --yes} rely on a refusal
  * @param watch null unless the revision has a new image
+ * @param takeover set by the leader; null unless the change takes over running units
  */
 public record RolloutOptions(
     boolean inPlace,
@@ -25,7 +26,8 @@ public record RolloutOptions(
     long readyMillis,
     @Nullable String keepsLocal,
     @Nullable Boolean attended,
-    @Nullable Watch watch) {
+    @Nullable Watch watch,
+    @Nullable UnitTakeover takeover) {
 
   /** The groups whose first changed master must work for so long. Standbys run no image. */
   public record Watch(List<GroupName> groups, long millis) {
@@ -41,27 +43,40 @@ public record RolloutOptions(
   /** This is no constructor, because the generator of the JSON adapter might choose it. */
   public static RolloutOptions of(
       boolean inPlace, boolean mayInterrupt, long settleMillis, long readyMillis) {
-    return new RolloutOptions(inPlace, mayInterrupt, settleMillis, readyMillis, null, null, null);
+    return new RolloutOptions(
+        inPlace, mayInterrupt, settleMillis, readyMillis, null, null, null, null);
   }
 
   public RolloutOptions keepingLocal(@Nullable String place) {
     return new RolloutOptions(
-        inPlace, mayInterrupt, settleMillis, readyMillis, place, attended, watch);
+        inPlace, mayInterrupt, settleMillis, readyMillis, place, attended, watch, takeover);
   }
 
   public RolloutOptions interrupting() {
     return new RolloutOptions(
-        inPlace, true, settleMillis, readyMillis, keepsLocal, attended, watch);
+        inPlace, true, settleMillis, readyMillis, keepsLocal, attended, watch, takeover);
   }
 
   public RolloutOptions withPerson(boolean present) {
     return new RolloutOptions(
-        inPlace, mayInterrupt, settleMillis, readyMillis, keepsLocal, present ? true : null, watch);
+        inPlace,
+        mayInterrupt,
+        settleMillis,
+        readyMillis,
+        keepsLocal,
+        present ? true : null,
+        watch,
+        takeover);
   }
 
   public RolloutOptions watching(@Nullable Watch next) {
     return new RolloutOptions(
-        inPlace, mayInterrupt, settleMillis, readyMillis, keepsLocal, attended, next);
+        inPlace, mayInterrupt, settleMillis, readyMillis, keepsLocal, attended, next, takeover);
+  }
+
+  public RolloutOptions takingOver(@Nullable UnitTakeover units) {
+    return new RolloutOptions(
+        inPlace, mayInterrupt, settleMillis, readyMillis, keepsLocal, attended, watch, units);
   }
 
   boolean hasPerson() {
@@ -71,7 +86,7 @@ public record RolloutOptions(
   /** A long wait between the nodes tries a new revision; the former one needs no trial. */
   RolloutOptions forTakingBack() {
     long settle = Math.min(settleMillis, DEFAULT.settleMillis);
-    return of(inPlace, true, settle, readyMillis);
+    return of(inPlace, true, settle, readyMillis).takingOver(takeover);
   }
 
   Duration settle() {

@@ -174,7 +174,10 @@ public record RolloutPreview(
             case RolloutAction.Fail(RolloutFailure why) -> {
               return new RolloutPreview(steps, List.copyOf(interruptions), List.of(), why);
             }
-            case RolloutAction.Finish _, RolloutAction.Outdate _, RolloutAction.Advance _ -> {}
+            case RolloutAction.Finish _,
+                RolloutAction.Outdate _,
+                RolloutAction.Advance _,
+                RolloutAction.ReturnUnits _ -> {}
           }
         }
       }

@@ -38,7 +38,8 @@ public final class RolloutScheduler {
   static RolloutScheduler assumingHealth(Target target) {
     RolloutOptions options =
         RolloutOptions.of(target.options().inPlace(), true, 0, 0)
-            .withPerson(target.options().hasPerson());
+            .withPerson(target.options().hasPerson())
+            .takingOver(target.options().takeover());
     return new RolloutScheduler(
         target.with(options), new HealthChecks(options, true, new Baseline(null)));
   }

@@ -36,7 +36,9 @@ public record ServiceChange(ServiceName service, Kind kind, Scope scope) {
     /** That script upgrades the data while it is stopped. */
     UPGRADE,
     /** That script completes a conversion while the new version runs. */
-    FINISH_UPGRADE;
+    FINISH_UPGRADE,
+    /** Its systemd unit is started without koi, as it ran before a change that was taken back. */
+    START;
 
     /** The script that runs before the service goes on; null if none does. */
     public @Nullable String script() {
@@ -44,7 +46,7 @@ public record ServiceChange(ServiceName service, Kind kind, Scope scope) {
         case REINIT, PRUNE, BACKUP -> name().toLowerCase(Locale.ROOT);
         case PREPARE, RESTORE -> "restore";
         case PREPARE_UPGRADE, UPGRADE, FINISH_UPGRADE -> "upgrade";
-        case ADD, ADOPT, RELEASE, KEEP, UPDATE, RELOAD, RESTART, REMOVE, HAND_BACK -> null;
+        case ADD, ADOPT, RELEASE, KEEP, UPDATE, RELOAD, RESTART, REMOVE, HAND_BACK, START -> null;
       };
     }
 
@@ -60,7 +62,11 @@ public record ServiceChange(ServiceName service, Kind kind, Scope scope) {
 
     /** Whether nothing that runs is touched. */
     public boolean isPassive() {
-      return this == ADOPT || this == RELEASE || this == KEEP || (script() != null && !stops());
+      return this == ADOPT
+          || this == RELEASE
+          || this == KEEP
+          || this == START
+          || (script() != null && !stops());
     }
   }
 

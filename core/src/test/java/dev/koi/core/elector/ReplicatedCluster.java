@@ -302,6 +302,7 @@ final class ReplicatedCluster {
           acknowledged.removeIf(record -> node.restored && !node.log.contains(record));
         }
         case RolloutAction.Steer(Change.Steered change) -> propose(change);
+        case RolloutAction.ReturnUnits _ -> throw new AssertionError(action);
         case RolloutAction.Outdate(Change.ReplicasChanged change) -> {
           note("the set becomes outdated");
           propose(change);

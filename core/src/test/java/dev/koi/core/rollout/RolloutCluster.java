@@ -59,6 +59,7 @@ import java.util.stream.Stream;
  *   move G b | demote G | stop G b | drain b | maintenance all|G|b on|off     a user's orders
  *   elected [stored]                     a new leader continues; with the faults as of begin
  *   finalize | drill ... | part ...      raises the level for drills; see {@link PlayedDrill}
+ *   runs b,c | level N                   these nodes run the unit of web, which db is to get
  *   steps | health G | +MS
  * </pre>
  *
@@ -89,6 +90,7 @@ final class RolloutCluster {
   private List<PriorFault> faults;
   private RolloutScheduler scheduler;
   private PlayedDrill drill;
+  private UnitTakeover takeover;
   private boolean running;
   private long millis;
   private long began;
@@ -105,6 +107,8 @@ final class RolloutCluster {
       case "preview" -> preview(w);
       case "steps" -> steps().forEach(s -> said.add(s.state().word() + " " + words(s)));
       case "finalize" -> commit(new Change.LevelRaised(FeatureLevel.DRILLS));
+      case "level" -> commit(new Change.LevelRaised(Integer.parseInt(w[1])));
+      case "runs" -> takeOver(some(w[1]).toList());
       case "drill" -> beginDrill(w);
       case "part" -> drill.direct(w);
       case "health" -> health(new GroupName(w[1]));
@@ -136,6 +140,7 @@ final class RolloutCluster {
     millis = 0;
     running = false;
     target = null;
+    takeover = null;
     drill = new PlayedDrill();
     holds = Holds.NONE;
     heard = Heard.NOBODY;
@@ -182,14 +187,24 @@ final class RolloutCluster {
     NodePlan was = node.plan;
     List<GroupChange> groups = Stream.concat(was.groups().stream(), Stream.of(change)).toList();
     node.plan =
-        new NodePlan(0, was.settings(), was.keys(), groups, List.of(), List.of(), List.of(), null);
+        new NodePlan(
+            0,
+            was.settings(),
+            was.keys(),
+            groups,
+            List.of(),
+            List.of(),
+            List.of(),
+            null,
+            List.of());
   }
 
   private static void settings(PlayedNode node, String word) {
     NodePlan.Reload reload = value(NodePlan.Reload.class, word);
     List<String> keys = reload == NodePlan.Reload.GROUPS ? List.of() : List.of("k1", "k2");
     node.plan =
-        new NodePlan(0, reload, keys, node.plan.groups(), List.of(), List.of(), List.of(), null);
+        new NodePlan(
+            0, reload, keys, node.plan.groups(), List.of(), List.of(), List.of(), null, List.of());
   }
 
   private static Change maintenance(String what, boolean on) {
@@ -259,10 +274,36 @@ final class RolloutCluster {
 
   private void begin(Target.Mode mode, String[] w) {
     target = target(mode, w);
+    target = target.with(target.options().takingOver(takeover));
     scheduler = new RolloutScheduler(target);
     running = true;
     began = millis;
     faults = PriorFault.observe(situation());
+  }
+
+  private void takeOver(List<PlayedNode> runners) {
+    pass(TURN);
+    Map<NodeId, NodePlan> plans = new TreeMap<>();
+    for (PlayedNode node : nodes.values()) {
+      var unit =
+          new RunningUnit(
+              Cast.DB, PlayedNode.WEB, new NodeName(node.name), List.of("web.service"), true);
+      plans.put(
+          Cast.node(node.name),
+          new NodePlan(
+              0,
+              NodePlan.Reload.NONE,
+              List.of(),
+              node.plan.groups(),
+              List.of(),
+              List.of(),
+              List.of(),
+              null,
+              runners.contains(node) ? List.of(unit) : List.of()));
+    }
+    TakeoverPlan plan = new TakeoverPlan(situation(), plans);
+    said.addAll(plan.cautions(RolloutOptions.DEFAULT, List.of()));
+    takeover = plan.toStore();
   }
 
   private void beginDrill(String[] w) {
@@ -435,6 +476,13 @@ final class RolloutCluster {
       case RolloutAction.Fail(RolloutFailure why) -> end("FAILS: " + why.words());
       case RolloutAction.Finish _ ->
           end("done" + (drills() ? DrillSteps.whereabouts(situation(), target.operation()) : ""));
+      case RolloutAction.ReturnUnits(UnitTakeover next, List<String> outcomes) -> {
+        outcomes.forEach(this::say);
+        target = target.with(target.options().takingOver(next));
+        scheduler = new RolloutScheduler(target);
+        nodes.forEach(
+            (name, node) -> node.plan = UnitTakeover.startPlan(next.units(), new NodeName(name)));
+      }
       case RolloutAction.Outdate _ -> throw new AssertionError(action);
     }
   }

@@ -88,6 +88,7 @@ final class ConversionPlan {
         script.errors(),
         Stream.concat(revision.warnings().stream(), script.warnings().stream()).toList(),
         List.of(),
-        script.upgrade());
+        script.upgrade(),
+        List.of());
   }
 }

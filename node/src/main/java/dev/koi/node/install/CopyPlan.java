@@ -5,6 +5,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.NodePlan;
+import dev.koi.core.rollout.RunningUnit;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.TakenAddress;
 import dev.koi.core.rollout.Target;
@@ -43,6 +44,7 @@ final class CopyPlan {
   final List<NodePlan.Finding> errors = new ArrayList<>();
   final List<String> warnings = new ArrayList<>();
   final List<TakenAddress> taken = new ArrayList<>();
+  final List<RunningUnit> running = new ArrayList<>();
 
   /** Of the groups that the node runs with the new settings. */
   final SortedMap<GroupName, Path> folders;
@@ -174,7 +176,8 @@ final class CopyPlan {
                 .toList(),
             warnings.stream().distinct().limit(MAX_NOTES).map(shown).toList(),
             taken.stream().limit(MAX_NOTES).toList(),
-            null);
+            null,
+            running);
     boolean reloads = settings.reload() != NodePlan.Reload.NONE;
     return new DefinitionCopy.Planned(
         plan, List.copyOf(changed), reloads ? settings.configuration().groups() : null);

@@ -15,7 +15,9 @@ import dev.koi.core.rollout.PruneProcedure;
 import dev.koi.core.rollout.ReinitProcedure;
 import dev.koi.core.rollout.RestoreProcedure;
 import dev.koi.core.rollout.RollingProcedure;
+import dev.koi.core.rollout.RunningUnit;
 import dev.koi.core.rollout.Target;
+import dev.koi.core.rollout.UnitTakeover;
 import dev.koi.core.rollout.UpgradeInquiryProcedure;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.DefinitionCopy;
@@ -101,6 +103,10 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
 
   private static Planned planRevision(
       LocalNode node, Target target, Definition wanted, boolean check) throws IOException {
+    List<RunningUnit> returned = UnitTakeover.returnedBy(target);
+    if (returned != null) {
+      return planned(UnitTakeover.startPlan(returned, node.name()));
+    }
     CopyPlan plan = new CopyPlan(node, target, wanted, _ -> true);
     if (check && plan.errors.isEmpty()) {
       PlanCheck.run(plan);
@@ -145,6 +151,11 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
   private Result installRevision(
       LocalNode node, Target target, Bundle bundle, boolean settings, List<GroupChange> groups)
       throws IOException {
+    List<RunningUnit> returned = UnitTakeover.returnedBy(target);
+    if (returned != null) {
+      RunningUnits.start(node, returned, groups);
+      return new Installed();
+    }
     Set<GroupName> names = groups.stream().map(GroupChange::group).collect(Collectors.toSet());
     Definition definition = cipher(node).open(bundle);
     CopyPlan plan = new CopyPlan(node, target, definition, names::contains);

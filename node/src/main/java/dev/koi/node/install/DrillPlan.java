@@ -41,7 +41,15 @@ final class DrillPlan {
       plan.check();
     }
     return new NodePlan(
-        0, NodePlan.Reload.NONE, List.of(), List.of(), plan.errors, plan.warnings, List.of(), null);
+        0,
+        NodePlan.Reload.NONE,
+        List.of(),
+        List.of(),
+        plan.errors,
+        plan.warnings,
+        List.of(),
+        null,
+        List.of());
   }
 
   private void check() throws IOException {

@@ -125,7 +125,7 @@ final class HandBack {
       }
     }
     return new NodePlan(
-        0, NodePlan.Reload.NONE, List.of(), changes, errors, reports, List.of(), null);
+        0, NodePlan.Reload.NONE, List.of(), changes, errors, reports, List.of(), null, List.of());
   }
 
   static void carryOut(LocalNode node, Target target) throws IOException {

@@ -79,7 +79,8 @@ final class OperationPlan {
         plan.errors,
         plan.notes,
         List.of(),
-        plan.offer);
+        plan.offer,
+        List.of());
   }
 
   private @Nullable InstalledService find(GroupName group, Path folder) throws IOException {

@@ -83,6 +83,7 @@ final class PlanCheck {
         AddressReview.run(plan);
         new PromiseReview(plan, check.machine).run();
         UnitRelease.warn(plan);
+        RunningUnits.find(plan);
       }
     } catch (TemplateException e) {
       plan.error("", e);

@@ -1,9 +1,6 @@
 package dev.koi.node.install;
 
-import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.ServiceChange;
-import dev.koi.core.service.ServiceType;
-import dev.koi.services.definition.RenderedService;
 import dev.koi.services.units.ServiceUnits;
 import dev.koi.services.units.ServiceUnits.Kind;
 import dev.koi.services.units.Systemctl;
@@ -42,46 +39,25 @@ record UnitRelease(List<String> disable, List<String> generated) {
             .toList());
   }
 
-  /** Adds what {@link #warnings} says of the services that come or go. */
+  /** Adds what {@link #warnings} says of the services that go. */
   static void warn(CopyPlan plan) {
     for (ServicePlan service : Systemctl.isAvailable() ? plan.services : List.<ServicePlan>of()) {
-      ServiceChange.Kind change = service.change().kind();
-      InstalledService removed = change == ServiceChange.Kind.REMOVE ? service.installed() : null;
-      RenderedService added = change == ServiceChange.Kind.ADD ? service.wanted() : null;
-      ServiceName name = service.change().service();
+      InstalledService removed = service.installed();
+      if (removed == null || service.change().kind() != ServiceChange.Kind.REMOVE) {
+        continue;
+      }
       try {
-        ServiceUnits units;
-        if (removed != null) {
-          units = ServiceUnits.find(service.group(), name, removed.path(), removed.options());
-        } else if (added != null && added.conf().options().type() instanceof ServiceType.Systemd) {
-          units = ServiceUnits.find(service.group(), name, added.folder(), added.conf().options());
-        } else {
-          continue;
-        }
-        warnings(change, units).forEach(text -> plan.warnings.add(service.place() + ": " + text));
+        ServiceUnits units =
+            ServiceUnits.find(service.group(), removed.name(), removed.path(), removed.options());
+        warnings(units).forEach(text -> plan.warnings.add(service.place() + ": " + text));
       } catch (IOException e) {
         plan.warnings.add(service.place() + ": cannot ask systemd about it: " + e.getMessage());
       }
     }
   }
 
-  /**
-   * A removal disables nothing, so it names the units that the next boot would start. It also
-   * starts nothing, so an addition names the running unit that would stay stopped if it is taken
-   * back.
-   */
-  static List<String> warnings(ServiceChange.Kind change, ServiceUnits service) {
-    if (change == ServiceChange.Kind.ADD) {
-      return service.units().stream()
-          .limit(1)
-          .filter(UnitFacts::isActive)
-          .map(
-              unit ->
-                  "koi takes over the running "
-                      + unit.id()
-                      + ". If this change fails, the unit stays stopped until you start it")
-          .toList();
-    }
+  /** A removal disables nothing, so it names the units that the next boot would start. */
+  static List<String> warnings(ServiceUnits service) {
     return service.units().stream()
         .filter(unit -> service.kind() != Kind.OTHER_ROLE && unit.wanted())
         .map(

@@ -281,7 +281,7 @@ final class ChangeDraft {
     Rollout.Start start =
         new Rollout.Start(
             request.id(),
-            options,
+            review.withTakeover(options),
             wallMillis,
             by,
             review.priorFaults(),

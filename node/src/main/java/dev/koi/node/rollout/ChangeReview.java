@@ -1,5 +1,6 @@
 package dev.koi.node.rollout;
 
+import dev.koi.core.agreed.Change;
 import dev.koi.core.declare.DeclarationPlan;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
@@ -15,9 +16,11 @@ import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.PriorFault;
 import dev.koi.core.rollout.Procedure;
 import dev.koi.core.rollout.Revision;
+import dev.koi.core.rollout.RolloutOptions;
 import dev.koi.core.rollout.RolloutPreview;
 import dev.koi.core.rollout.RolloutStep;
 import dev.koi.core.rollout.TakenAddress;
+import dev.koi.core.rollout.TakeoverPlan;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.rollout.UpgradeOffer;
 import dev.koi.wire.api.ChangeAnswer;
@@ -123,13 +126,16 @@ final class ChangeReview {
     if (empty && revision() == log.current()) {
       return answer(ChangeAnswer.State.UNCHANGED, List.of(), List.of());
     }
+    List<Change.GroupDeclared> declared = declarations == null ? List.of() : declarations.changes();
     RolloutPreview preview =
-        RolloutPreview.of(
-            at, target, plans, declarations == null ? List.of() : declarations.changes());
+        RolloutPreview.of(at, target.with(withTakeover(target.options())), plans, declared);
     if (preview.obstacle() != null) {
       error(preview.obstacle().words());
       return answer(ChangeAnswer.State.REFUSED, preview.steps(), List.of());
     }
+    new TakeoverPlan(at, plans)
+        .cautions(target.options(), declared)
+        .forEach(text -> note(warnings, null, "", NodePlan.CAUTION + text));
     preview.cautions().forEach(text -> note(warnings, null, "", NodePlan.CAUTION + text));
     List<String> interruptions = new ArrayList<>(preview.interruptions());
     if (procedure.changesNothing(preview)) {
@@ -164,6 +170,10 @@ final class ChangeReview {
         note(warnings, null, "", NodePlan.CAUTION + impact.words());
       }
     }
+  }
+
+  RolloutOptions withTakeover(RolloutOptions options) {
+    return options.takingOver(new TakeoverPlan(at, plans).toStore());
   }
 
   /** The faults that the change must not be blamed for; null if they cannot be stored. */

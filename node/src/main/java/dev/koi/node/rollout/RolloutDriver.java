@@ -23,6 +23,7 @@ import dev.koi.core.rollout.RolloutFailure;
 import dev.koi.core.rollout.RolloutScheduler;
 import dev.koi.core.rollout.RolloutStep;
 import dev.koi.core.rollout.Target;
+import dev.koi.core.rollout.UnitTakeover;
 import dev.koi.core.time.Moment;
 import dev.koi.node.controller.ClusterState;
 import dev.koi.node.controller.Controller;
@@ -118,7 +119,7 @@ final class RolloutDriver {
         finished |= action instanceof RolloutAction.Finish;
         act(current, log, action, at);
       }
-      if (target.mode() != Target.Mode.CATCH_UP) {
+      if (target.mode() != Target.Mode.CATCH_UP && UnitTakeover.returnedBy(target) == null) {
         steps = current.scheduler.steps();
         stepsOf = Math.abs(target.token());
       }
@@ -162,6 +163,7 @@ final class RolloutDriver {
       case RolloutAction.Outdate(Change.ReplicasChanged change) -> steer(change, now);
       case RolloutAction.Advance(Operation next) -> replace(log.with(next), () -> {});
       case RolloutAction.Hold(Holds holds) -> replace(log.with(holds), () -> {});
+      case RolloutAction.ReturnUnits units -> replace(log.with(units), () -> {});
       case RolloutAction.Fail(RolloutFailure why) -> fail(log, why);
       case RolloutAction.Finish _ -> {
         if (log.isRollingOut() && log.procedure() instanceof DrillProcedure) {

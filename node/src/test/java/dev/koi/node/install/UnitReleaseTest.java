@@ -3,7 +3,6 @@ package dev.koi.node.install;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.name.GroupName;
-import dev.koi.core.rollout.ServiceChange;
 import dev.koi.services.units.ServiceUnits;
 import dev.koi.services.units.ServiceUnits.Kind;
 import dev.koi.services.units.UnitFacts;
@@ -33,16 +32,11 @@ class UnitReleaseTest {
   }
 
   @Test
-  void anAdditionWarnsOnlyOfAUnitThatRuns() {
-    assertThat(UnitRelease.warnings(ServiceChange.Kind.ADD, service(Kind.MASTER_ONLY, "a")))
-        .singleElement()
-        .asString()
-        .startsWith("koi takes over the running a.");
+  void aRemovalNamesTheUnitsThatABootWouldStart() {
     var stopped = new UnitFacts("a", true, "inactive", "enabled", true, List.of(), List.of());
     var idle =
         new ServiceUnits(GroupName.DEFAULT, Path.of("/s"), Kind.MASTER_ONLY, "a", List.of(stopped));
-    assertThat(UnitRelease.warnings(ServiceChange.Kind.ADD, idle)).isEmpty();
-    assertThat(UnitRelease.warnings(ServiceChange.Kind.REMOVE, idle))
+    assertThat(UnitRelease.warnings(idle))
         .singleElement()
         .asString()
         .startsWith("koi no longer blocks a,");

@@ -30,6 +30,22 @@ public final class Systemctl {
     return state.contains("initializing") || state.contains("starting");
   }
 
+  /** Starts them in one transaction, and throws unless all are active afterwards. */
+  public static void start(List<String> units) throws IOException {
+    for (String unit : units) {
+      if (show(unit).failed()) {
+        resetFailed(unit); // it may have reached its limit of starts
+      }
+    }
+    run(Stream.concat(Stream.of("start", "--"), units.stream()).toArray(String[]::new));
+    for (String unit : units) {
+      UnitFacts facts = show(unit);
+      if (!facts.isActive()) {
+        throw new IOException(unit + " is " + facts.activeState() + " after its start");
+      }
+    }
+  }
+
   static void resetFailed(String unit) throws IOException {
     run("reset-failed", "--", unit);
   }

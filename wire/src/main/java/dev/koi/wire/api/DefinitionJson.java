@@ -13,6 +13,7 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.DefinitionLog;
+import dev.koi.core.rollout.FirstMaster;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.Holds;
 import dev.koi.core.rollout.NodePlan;
@@ -22,9 +23,11 @@ import dev.koi.core.rollout.PriorFault;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
+import dev.koi.core.rollout.RunningUnit;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.TakenAddress;
 import dev.koi.core.rollout.Target;
+import dev.koi.core.rollout.UnitTakeover;
 import dev.koi.core.rollout.Upgrade;
 import dev.koi.core.rollout.UpgradeOffer;
 import io.avaje.json.JsonAdapter;
@@ -68,6 +71,9 @@ import org.jspecify.annotations.Nullable;
   TakenAddress.class,
   Impact.class,
   ImpactQuestion.class,
+  RunningUnit.class,
+  UnitTakeover.class,
+  FirstMaster.class,
   GroupChange.class,
   ServiceChange.class
 })

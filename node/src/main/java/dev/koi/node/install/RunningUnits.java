@@ -1,0 +1,76 @@
+package dev.koi.node.install;
+
+import dev.koi.core.name.ServiceName;
+import dev.koi.core.rollout.GroupChange;
+import dev.koi.core.rollout.RunningUnit;
+import dev.koi.core.service.ServiceType;
+import dev.koi.services.definition.RenderedService;
+import dev.koi.services.units.ServiceUnits;
+import dev.koi.services.units.Systemctl;
+import dev.koi.services.units.UnitFacts;
+import java.io.IOException;
+import java.util.List;
+
+/** Finds the running systemd units that a change takes over, and starts them again. It blocks. */
+final class RunningUnits {
+
+  private RunningUnits() {}
+
+  /** Adds them to the plan. One that koi already runs under another name is not taken over. */
+  static void find(CopyPlan plan) {
+    for (ServicePlan service : Systemctl.isAvailable() ? plan.services : List.<ServicePlan>of()) {
+      RenderedService added = service.installed() == null ? service.wanted() : null;
+      if (added == null || !(added.conf().options().type() instanceof ServiceType.Systemd type)) {
+        continue;
+      }
+      ServiceName name = service.change().service();
+      try {
+        ServiceUnits units =
+            ServiceUnits.find(service.group(), name, added.folder(), added.conf().options());
+        List<String> active = active(units.units());
+        if (!active.isEmpty() && !isManaged(plan.node, type, units)) {
+          boolean masterOnly = units.kind() == ServiceUnits.Kind.MASTER_ONLY;
+          plan.running.add(
+              new RunningUnit(service.group(), name, plan.node.name(), active, masterOnly));
+        }
+      } catch (IOException e) {
+        plan.caution("koi cannot tell whether %s runs: %s".formatted(type.unit(), e.getMessage()));
+      }
+    }
+  }
+
+  /** Without the job of a timer, which must not run an extra time. */
+  private static List<String> active(List<UnitFacts> units) {
+    return units.stream()
+        .limit(units.getFirst().id().endsWith(".timer") ? 1 : units.size())
+        .filter(unit -> unit.isActive() || unit.activeState().equals("reloading"))
+        .map(UnitFacts::id)
+        .toList();
+  }
+
+  private static boolean isManaged(LocalNode node, ServiceType.Systemd type, ServiceUnits units)
+      throws IOException {
+    for (var group : node.folders(node.running().configuration()).entrySet()) {
+      for (InstalledService other :
+          InstalledService.in(group.getKey(), group.getValue()).values()) {
+        if (other.options().type() instanceof ServiceType.Systemd(String unit)
+            && (unit.equals(type.unit())
+                || units.units().stream().anyMatch(one -> one.id().equals(unit)))) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /** koi's drop-ins may still exist, but have no effect without the services' folders. */
+  static void start(LocalNode node, List<RunningUnit> units, List<GroupChange> steps)
+      throws IOException {
+    Systemctl.start(
+        units.stream()
+            .filter(unit -> unit.node().equals(node.name()))
+            .filter(unit -> steps.stream().anyMatch(step -> step.group().equals(unit.group())))
+            .flatMap(unit -> unit.names().stream())
+            .toList());
+  }
+}
