@@ -321,8 +321,8 @@ class CronTest(FailoverCase):
         self.eventually(lambda: self.pids(old, "sleep") and self.runs.read_text(), "the job runs", 100)
         new = self.site.others(old)[0].name
         moved = self.site[old].koi("promote", new)
-        self.assertEqual(0, moved.returncode, moved.stderr)
-        self.assertIn(f"on {old} would interrupt the job that has run since", moved.stderr)
+        self.assertEqual(0, moved.returncode, moved.stdout)
+        self.assertIn(f"on {old} would interrupt the job that has run since", moved.stdout)
         self.assertEqual([], self.pids(old, "sleep"))
         self.assertEqual([], os.listdir(f"/proc/{self.site[old].process.pid}/root/etc/cron.d"))
         self.eventually(lambda: self.pids(new, "sleep"), "the job runs on the new master", 100)
