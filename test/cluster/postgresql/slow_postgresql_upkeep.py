@@ -61,8 +61,9 @@ class UpkeepTest(BusyCase):
         a.sql("ALTER SCHEMA koi_probe OWNER TO former")
         a.await_checked(a, "POSTGRESQL_PROBE_DAMAGED")
         del a.variables["KOI_PROBE_INTERVAL_MS"]
-        a.sql("DROP SCHEMA koi_probe CASCADE")
         a.await_no_problem(a)
+        a.sql("DROP SCHEMA koi_probe CASCADE; ALTER ROLE koi_replication PASSWORD 'other'")
+        a.await_checked(a, "KOI_REPAIRED restored the password")
         self.assertEqual("", a.sql("SELECT to_regnamespace('koi_probe')"))
 
     def test_failover_works_before_any_check_has_seen_the_damage(self):

@@ -50,7 +50,7 @@ NOT_APPLICABLE = {
 REPLACED, NEW_ADDRESSES = "d", ("10.9.2.11", "10.9.2.12")
 DIRECT, POOLED = 5432, 6432
 TLS = "tls_ca db.crt  tls_cert db.crt  tls_key db.key  file db.crt { }  secret db.key { }"
-LOSS = "postgresql on {} would lose the rows of all unlogged tables, such as sessions in app"
+LOSS = "postgresql on {} would lose the rows of all unlogged tables, such as public.sessions in app"
 
 
 class CombinationsTest(UpgradeCase, RestoresCase):
