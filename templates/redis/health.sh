@@ -242,12 +242,6 @@ check_certificates() {
     "\`koi restart ${KOI_SERVICE-}\`" "${paths[@]}"
 }
 
-# With equal limits, a replica may use somewhat more than its master.
-exceeds_maxmemory() {
-  local limit=${info[maxmemory]:-0}
-  ((limit > 0 && info[used_memory] - info[mem_not_counted_for_evict] > limit + limit / 4))
-}
-
 # Whether this replica could serve as master.
 check_readiness() {
   local applied=${info[slave_repl_offset]:-0} before=''

@@ -71,6 +71,12 @@ no_answer() {
   fi
 }
 
+# exceeds_maxmemory [BYTES]: with equal limits, a replica may use somewhat more than its master.
+exceeds_maxmemory() {
+  local limit=${1:-${info[maxmemory]:-0}}
+  ((limit > 0 && info[used_memory] - info[mem_not_counted_for_evict] > limit + limit / 4))
+}
+
 progress_text='' progress_at=$SECONDS
 
 # Tells koi how far the server is, at most once a second. `progress_at` is the time of the last change.

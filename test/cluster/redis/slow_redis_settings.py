@@ -59,6 +59,14 @@ class SettingsTest(ScriptsCase):
         self.reload()
         self.assertEqual(before, self.values())
 
+    def test_a_maxmemory_far_below_the_data_evicts_nothing(self) -> None:
+        self.a.configure("maxmemory-policy allkeys-lru")
+        self.form()
+        self.a.admin("SETRANGE", "large", 8 << 20, "x")
+        self.assertIn("would evict", self.reload("maxmemory=4mb", code=1))
+        self.reload("maxmemory=4gb")
+        self.assertEqual(1, self.a.admin("EXISTS", "large"))
+
     def test_a_change_by_hand_is_reported_until_it_is_a_setting(self) -> None:
         self.a.run("start")
         self.a.admin("CONFIG", "SET", "hz", 20, "timeout", 500)
