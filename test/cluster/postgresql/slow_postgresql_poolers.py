@@ -284,7 +284,7 @@ class PoolersTest(ScriptsCase):
         self.a.sql("ALTER ROLE koi_replication PASSWORD 'other'")
         self.a.await_checked(self.a, "restored the password")
         # libpq normalizes the second password, and not the third.
-        for password in ("renewed'\\", "renewed\u00a0\u00b2\u00ade\u0301", "renewed\u00b2\U0001f600"):
+        for password in ("renewed'\\", "renewed\u00a0\u00b2\u00ade\u0301", "renewed\u00b2\u20b9"):
             file.write_text(password + "\n")
             self.template("validate")
             self.a.run("./reload")

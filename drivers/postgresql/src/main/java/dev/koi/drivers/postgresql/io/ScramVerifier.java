@@ -1,9 +1,11 @@
 package dev.koi.drivers.postgresql.io;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
 
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.policy.Checksums;
+import java.net.IDN;
 import java.security.GeneralSecurityException;
 import java.security.SecureRandom;
 import java.text.Normalizer;
@@ -59,18 +61,45 @@ public final class ScramVerifier {
     }
   }
 
-  /**
-   * The mappings of SASLprep (RFC 4013). libpq skips them if a character is prohibited. Of those,
-   * this knows the control characters and the range of the emoji.
-   */
-  private static String normalized(String password) {
+  /** SASLprep (RFC 4013). Like libpq, it leaves a password as it is if that is prohibited. */
+  static String normalized(String password) {
     String mapped =
         password
             .replaceAll("[\\p{Zs}\\u200B]", " ")
             .replaceAll("[\\xAD\\u034F\\u1806\\u180B-\\u180D\\u200C\\u200D\\u2060]", "")
             .replaceAll("[\\uFE00-\\uFE0F\\uFEFF]", "");
-    return mapped.matches("[^\\p{C}\\x{1F000}-\\x{1FFFF}]+")
-        ? Normalizer.normalize(mapped, Normalizer.Form.NFKC)
-        : password;
+    String normal = Normalizer.normalize(mapped, Normalizer.Form.NFKC);
+    return normal.equals(password) || isProhibited(mapped) ? password : normal;
+  }
+
+  private static boolean isProhibited(String text) {
+    if (!text.matches("[^\\p{C}\\p{Zl}\\p{Zp}\\u0340\\u0341\\u2FF0-\\u2FFF\\uFFFC\\uFFFD]+")
+        || text.codePoints().anyMatch(ScramVerifier::isUnassigned)) {
+      return true;
+    }
+    String directions = text.codePoints().mapToObj(ScramVerifier::direction).collect(joining());
+    return directions.contains("R") && !directions.matches("R([^L]*R)?");
+  }
+
+  private static String direction(int character) {
+    return switch (Character.getDirectionality(character)) {
+      case Character.DIRECTIONALITY_LEFT_TO_RIGHT -> "L";
+      case Character.DIRECTIONALITY_RIGHT_TO_LEFT, Character.DIRECTIONALITY_RIGHT_TO_LEFT_ARABIC ->
+          "R";
+      default -> "-";
+    };
+  }
+
+  /** SASLprep knows only Unicode 3.2, and Java offers that table only for domain names. */
+  private static boolean isUnassigned(int character) {
+    return !isDomainName(character, 0) && isDomainName(character, IDN.ALLOW_UNASSIGNED);
+  }
+
+  private static boolean isDomainName(int character, int flags) {
+    try {
+      return !IDN.toASCII(Character.toString(character), flags).isEmpty();
+    } catch (IllegalArgumentException _) {
+      return false;
+    }
   }
 }
