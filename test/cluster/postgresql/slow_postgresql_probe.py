@@ -75,6 +75,8 @@ class ProbeTest(BusyCase):
         self.assertEqual(rows + "\nKOI_LOSES the logical slots audit", impact("move"))
         self.a.sql("UPDATE pg_database SET datcollversion = '1.1' WHERE datname = 'postgres'")
         self.assertRegex(impact("successor"), "KOI_ENDANGERS indexes.* the database postgres")
+        self.a.run("./stop")
+        self.assertIn("KOI_UNKNOWN", impact("move"))
 
     def test_only_a_loss_forbids_the_move_back(self) -> None:
         self.form()

@@ -28,6 +28,9 @@ public record Impact(Instance pg) {
       unloggedRows();
     }
     if (!new Server(pg).isRunning()) {
+      if (concerns.contains(Concern.SLOTS) || concerns.contains(Concern.COLLATIONS)) {
+        pg.out().line("KOI_UNKNOWN");
+      }
       return;
     }
     if (concerns.contains(Concern.SLOTS)) {
