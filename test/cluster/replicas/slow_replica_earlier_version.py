@@ -139,6 +139,12 @@ class VersionsTest(ScriptsCase):
         link.unlink()
         link.symlink_to(PROGRAMS)
         a.run("./start")
+        link.unlink()
+        link.symlink_to(self.program.parent)
+        # A failover chooses by the first status without a master.
+        self.assertIn("POSTGRESQL_PROGRAM_MISMATCH", a.run("./status", code=91))
+        link.unlink()
+        link.symlink_to(PROGRAMS)
         a.promote(2)
         a.await_no_problem(a)
         self.assertIn(f"KOI_UPGRADE conversion {self.old}", self.upgrade("describe"))

@@ -66,7 +66,7 @@ public final class Checklist {
     unprinted.forEach(out::line);
     unprinted.clear();
     for (Item item : items) {
-      Path file = conditions.folder().resolve(item.name() + ".found");
+      Path file = file(conditions, item.name());
       Result last = results.computeIfAbsent(item.name(), _ -> load(file));
       if (!last.situation().equals(situation)) {
         last = new Result(situation, List.of(), Duration.ZERO, "");
@@ -86,11 +86,16 @@ public final class Checklist {
   }
 
   /** Prints the last result of a check that cannot run now, if its situation began like this. */
-  public synchronized void repeat(Output out, String name, String situationStart) {
-    Result last = results.get(name);
-    if (last != null && last.situation().startsWith(situationStart)) {
+  public synchronized void repeat(
+      Output out, Conditions conditions, String name, String situationStart) {
+    Result last = results.computeIfAbsent(name, _ -> load(file(conditions, name)));
+    if (last.situation().startsWith(situationStart)) {
       last.lines().forEach(out::line);
     }
+  }
+
+  private static Path file(Conditions conditions, String name) {
+    return conditions.folder().resolve(name + ".found");
   }
 
   /** The findings outlast the driver, so that its restart does not hide a problem for a moment. */

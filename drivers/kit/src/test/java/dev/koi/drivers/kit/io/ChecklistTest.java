@@ -69,6 +69,17 @@ class ChecklistTest {
   }
 
   @Test
+  void aNewDriverRepeatsTheFindingOfACheckThatCannotRun() {
+    afterACheck();
+    list = new Checklist();
+    List<String> lines = new ArrayList<>();
+    list.repeat(lines::add, new Conditions(folder), "slots", "standby");
+    assertThat(lines).isEmpty();
+    list.repeat(lines::add, new Conditions(folder), "slots", "primary");
+    assertThat(lines).anyMatch(line -> line.contains("A slot is left"));
+  }
+
+  @Test
   void aCheckThatFailsTwiceIsAProblem() {
     afterACheck();
     check =

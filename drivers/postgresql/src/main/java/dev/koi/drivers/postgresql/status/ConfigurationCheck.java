@@ -43,14 +43,17 @@ record ConfigurationCheck(Instance pg, Monitor monitor) {
     if (new Configuration(pg).storePeers()) {
       pg.conditions().clear(TASK); // a new node is waiting to be admitted
     }
-    if (!postponed && pg.conditions().isDue(TASK, PERIOD)) {
+    // The mismatch is never postponed, because a failover chooses among the standbys just then.
+    if (postponed || pg.conditions().isDue(TASK, PERIOD)) {
       Optional<Finding> mismatch = programMismatch();
       if (mismatch.isPresent()) {
         pg.conditions().clear(TASK);
         pg.out().finding(mismatch.get());
         return; // the report would advise a restart
       }
-      examine();
+      if (!postponed) {
+        examine();
+      }
     }
     report(rules);
   }

@@ -89,7 +89,8 @@ public final class Requirements {
     if (state == ServerFacts.State.IDLE
         || (!rules.server().isPrimary() && !pg.call().hasOtherMaster())) {
       // A failover chooses among the standbys by these findings, so they outlast the master.
-      List.of("poolers", "machine").forEach(name -> checklist.repeat(pg.out(), name, server));
+      List.of("poolers", "machine")
+          .forEach(name -> checklist.repeat(pg.out(), pg.conditions(), name, server));
     } else {
       items.add(
           new Item(
