@@ -11,6 +11,7 @@ import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.problem.Finding;
+import dev.koi.core.runner.TimerRelayPace;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.AnswerPager;
 import dev.koi.node.admin.BackupHandler;
@@ -381,7 +382,7 @@ final class DaemonAssembly {
     router.register(new PackageOrders(cluster, state, controller, diary));
     router.register(new PackageStatusHandler(new PackageList(cluster)));
     router.register(new UpgradeHandler(self, state, controller, store, links, diary));
-    router.register(new TimerRunsHandler(cluster, runner, post));
+    router.register(new TimerRunsHandler(cluster, runner, post, new TimerRelayPace()));
     router.register(keys);
     router.register(new KeyPlanHandler(cluster, store::replica, links));
     router.register(backups);

@@ -34,9 +34,7 @@ public final class TimerRelay {
 
   /** Each copy names its receiver, which therefore does not pass it on again. */
   public static void relay(Request request, Collection<Peer> runners, Post post, Moment now) {
-    if (request.node() == null) {
-      runners.forEach(runner -> send(request.aboutNode(runner.id().toString()), runner, post, now));
-    }
+    runners.forEach(runner -> send(request.aboutNode(runner.id().toString()), runner, post, now));
   }
 
   private static void send(Request request, Peer to, Post post, Moment now) {
