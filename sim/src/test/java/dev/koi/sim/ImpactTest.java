@@ -3,7 +3,10 @@ package dev.koi.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.drill.Drill;
+import dev.koi.core.impact.Impact;
+import dev.koi.core.impact.ImpactQuestion;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.RolloutOptions;
@@ -11,7 +14,11 @@ import dev.koi.core.service.DrillFault;
 import dev.koi.wire.api.Bundle;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
+import dev.koi.wire.api.Command;
+import dev.koi.wire.api.DefinitionJson;
+import dev.koi.wire.api.ImpactAnswer;
 import dev.koi.wire.api.ImpactView;
+import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.SimulationView;
@@ -106,5 +113,28 @@ class ImpactTest {
     SimulationView silent = simulate(LossForecastTest.kill(master), 1);
     assertThat(silent.impacts()).extracting(ImpactView::kind).containsExactly("unanswered");
     assertThat(silent.losses().getFirst().otherData()).isEqualTo("unknown");
+  }
+
+  @Test
+  void aNodeThatIsSilentForTheLongestWaitCausesAQuestion() {
+    probes.unanswering.add(master);
+    Operation restart =
+        Operation.of(Operation.Verb.RESTART, new ServiceName("db"), GroupName.DEFAULT, null);
+    assertThat(plan(restart, false).cautions()).singleElement().asString().contains("cannot say");
+  }
+
+  @Test
+  void onlyAPromotedNodeKnowsWhatItsLossWouldCost() throws MalformedResponse {
+    String standby = master.equals("a") ? "b" : "a";
+    var question =
+        new ImpactQuestion(
+            new NodeName(standby), GroupName.DEFAULT, ImpactQuestion.Occasion.FAILOVER);
+    Request request =
+        Request.about(Command.IMPACT, standby)
+            .with(DefinitionJson.write(ImpactQuestion.class, question), Duration.ZERO);
+    Response response = answer(then -> client.ask(request, then));
+    assertThat(DefinitionJson.read(ImpactAnswer.class, response.message()).impacts())
+        .extracting(Impact::kind)
+        .containsExactly(Impact.Kind.UNKNOWN);
   }
 }

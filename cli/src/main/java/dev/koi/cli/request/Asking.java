@@ -120,7 +120,7 @@ public final class Asking {
       return List.of();
     }
     try {
-      return OrderImpacts.of(line.definition().request().apply(line), this::quietAnswer);
+      return OrderImpacts.of(line.definition().request().apply(line), terminal, this::quietAnswer);
     } catch (IllegalArgumentException _) {
       return List.of(); // The order itself is refused next, with that cause.
     }

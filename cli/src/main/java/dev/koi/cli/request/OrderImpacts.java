@@ -16,6 +16,9 @@ import java.util.function.Function;
 /** Finds out what a move or a drain would lose, by having the leader simulate it. */
 final class OrderImpacts {
 
+  /** A script gets only warnings, and the service that it moves may be one that hangs. */
+  private static final Duration SCRIPT_WAIT = Duration.ofSeconds(5);
+
   private OrderImpacts() {}
 
   static boolean appliesTo(Command command) {
@@ -23,7 +26,7 @@ final class OrderImpacts {
   }
 
   /** None without a simulation: the order's own answer then says what is wrong. */
-  static List<ImpactView> of(Request order, Function<Request, Response> sender) {
+  static List<ImpactView> of(Request order, boolean terminal, Function<Request, Response> sender) {
     boolean drains = order.command() == Command.DRAIN;
     var explain = new ExplainRequest(null, drains ? ExplainRequest.DRAIN : ExplainRequest.MOVE);
     String group = Objects.requireNonNullElse(order.group(), GroupName.DEFAULT.text());
@@ -31,10 +34,9 @@ final class OrderImpacts {
         order.zone() == null
             ? Request.ofExplain(Command.SIMULATE, drains ? null : group, order.node(), explain)
             : Request.ofZone(Command.SIMULATE, order.zone(), explain);
-    Duration wait =
-        order.timeoutMillis() == 0
-            ? ImpactQuestion.LONGEST_WAIT
-            : Duration.ofMillis(order.timeoutMillis());
+    Duration longest = terminal ? ImpactQuestion.LONGEST_WAIT : SCRIPT_WAIT;
+    Duration given = Duration.ofMillis(order.timeoutMillis());
+    Duration wait = given.isZero() || given.compareTo(longest) > 0 ? longest : given;
     SimulationView view = sender.apply(simulation.with(null, wait)).simulate();
     return view == null ? List.of() : view.impacts();
   }

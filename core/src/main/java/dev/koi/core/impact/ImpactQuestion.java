@@ -18,6 +18,10 @@ public record ImpactQuestion(NodeName node, GroupName group, Occasion occasion) 
     Objects.requireNonNull(occasion, "a question needs an occasion");
   }
 
+  public boolean isAboutFailover() {
+    return occasion == Occasion.FAILOVER;
+  }
+
   /** What would happen to the node. */
   public enum Occasion {
     /** It hands the group over to another node. */

@@ -2,11 +2,11 @@ package dev.koi.node.admin;
 
 import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.elector.Situation;
-import dev.koi.core.name.GroupName;
 import dev.koi.core.impact.Impact;
 import dev.koi.core.impact.ImpactQuestion;
 import dev.koi.core.impact.ImpactScope;
 import dev.koi.core.message.Message;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.FailoverRecorder;
 import dev.koi.node.port.Clock;
@@ -48,6 +48,7 @@ public final class ExplainHandler implements RequestHandler {
   private final BooleanSupplier rollingOut;
   private final Clock clock;
   private @Nullable Moment removalsDue;
+  private @Nullable Moment lookDue;
   private final List<Waiting> waiting = new ArrayList<>();
 
   public ExplainHandler(
@@ -86,8 +87,13 @@ public final class ExplainHandler implements RequestHandler {
         all
             ? SimulatedImpacts.ofAllLosses(at)
             : SimulatedImpacts.of(action, simulate(request, at, List.of()).simulate());
-    Moment until = waiting.size() < MAX_WAITING ? now.plus(waitForServices(request)) : now;
-    var one = new Waiting(request, reply, scope, all ? now.minus(ImpactSurvey.KEPT) : now, until);
+    Moment since = all ? now.minus(ImpactSurvey.KEPT) : now;
+    Duration wait = waitForServices(request);
+    if (wait.isZero() || waiting.size() >= MAX_WAITING) {
+      reply.with(simulate(request, at, survey.known(scope, since)));
+      return;
+    }
+    var one = new Waiting(request, reply, scope, since, now.plus(wait));
     if (!answer(one, now)) {
       waiting.add(one);
     }
@@ -148,7 +154,11 @@ public final class ExplainHandler implements RequestHandler {
   @Override
   public void step(Moment now) {
     recorder.step(now, group -> !cluster.agreed().spec().isDeclared(group));
-    waiting.removeIf(one -> answer(one, now));
+    // Each message causes a step, and a simulation may have a question for every group.
+    if (lookDue == null || !now.isBefore(lookDue)) {
+      lookDue = now.plus(LOOK_AGAIN);
+      waiting.removeIf(one -> answer(one, now));
+    }
     if (removalsDue == null || !now.isBefore(removalsDue)) {
       removalsDue = now.plus(Duration.ofSeconds(1));
       recorder.endOutages(this::isRemoved, clock.wall(), now);
@@ -163,12 +173,16 @@ public final class ExplainHandler implements RequestHandler {
 
   @Override
   public boolean answered(Message.Answer answer, Moment now) {
-    return survey.answered(answer, now);
+    boolean awaited = survey.answered(answer, now);
+    if (awaited) {
+      lookDue = null;
+    }
+    return awaited;
   }
 
   @Override
   public Moment nextWake(Moment now, Moment atLatest) {
-    return waiting.isEmpty() ? atLatest : atLatest.min(now.plus(LOOK_AGAIN));
+    return waiting.isEmpty() ? atLatest : atLatest.min(lookDue == null ? now : lookDue);
   }
 
   @Override

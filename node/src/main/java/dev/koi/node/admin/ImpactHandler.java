@@ -67,7 +67,10 @@ public final class ImpactHandler implements RequestHandler {
         services.services(group).stream()
             .map(each -> new ProbeCall.Service(each.name(), each.folder(), each.options()))
             .toList();
+    // While the holder is being promoted, its services would answer as those of a standby.
+    boolean early = question.isAboutFailover() && !all.isEmpty() && !services.isMaster(group);
     if (prober == null
+        || early
         || cluster.agreed().maintenance(group)
         || cluster.agreed().maintenance(group, cluster.self().id())) {
       reply.with(answer(List.of(Impact.of(question, null, Impact.Kind.UNKNOWN, ""))));

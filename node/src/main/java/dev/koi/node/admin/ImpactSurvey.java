@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ImpactSurvey {
 
+  /** Of failovers, and as many of planned work, so that a dashboard cannot hold up a move. */
   static final int MAX_IN_FLIGHT = 8;
 
   /** How long an answer serves those who poll, such as the dashboard. */
@@ -64,18 +65,21 @@ public final class ImpactSurvey {
     open.values().removeIf(o -> now.since(o.began()).compareTo(ImpactQuestion.LONGEST_WAIT) > 0);
     known.values().removeIf(each -> now.since(each.at()).compareTo(KEPT.multipliedBy(2)) > 0);
     if (now.isBefore(until)) {
-      scope.questions().stream()
-          .filter(each -> answer(each, since) == null)
-          .forEach(each -> send(each, now));
-      if (scope.questions().stream().anyMatch(each -> answer(each, since) == null)) {
+      List<ImpactQuestion> missing =
+          scope.questions().stream().filter(each -> answer(each, since) == null).toList();
+      missing.forEach(each -> send(each, now));
+      if (missing.stream().anyMatch(each -> answer(each, since) == null)) {
         return null;
       }
     }
     return scope.select(
         each ->
-            Objects.requireNonNullElse(
-                answer(each, since),
-                open.containsKey(each) ? unanswered(each, "no answer in time") : unknown(each)));
+            Objects.requireNonNullElse(answer(each, since), unanswered(each, "no answer in time")));
+  }
+
+  /** The answers that have arrived since then. It asks no node. */
+  List<Impact> known(ImpactScope scope, Moment since) {
+    return scope.select(each -> Objects.requireNonNullElse(answer(each, since), unknown(each)));
   }
 
   private @Nullable List<Impact> answer(ImpactQuestion question, Moment since) {
@@ -85,7 +89,7 @@ public final class ImpactSurvey {
 
   private void send(ImpactQuestion question, Moment now) {
     Open last = open.get(question);
-    if (last == null ? open.size() >= MAX_IN_FLIGHT : now.isBefore(last.sent().plus(RESEND))) {
+    if (last == null ? !hasRoomFor(question) : now.isBefore(last.sent().plus(RESEND))) {
       return;
     }
     Peer peer = cluster.heard().named(question.node().text()).orElse(null);
@@ -98,6 +102,14 @@ public final class ImpactSurvey {
       open.put(question, new Open(ask, last == null ? now : last.began(), now));
       post.to(peer.id(), ask, now);
     }
+  }
+
+  private boolean hasRoomFor(ImpactQuestion question) {
+    int alike = 0;
+    for (ImpactQuestion other : open.keySet()) {
+      alike += other.isAboutFailover() == question.isAboutFailover() ? 1 : 0;
+    }
+    return alike < MAX_IN_FLIGHT;
   }
 
   private Message.Ask request(ImpactQuestion question) {

@@ -47,6 +47,7 @@ final class LossViews {
   private final Map<GroupName, List<NodeName>> failedDrills = new TreeMap<>();
   private final boolean rollingOut;
   private final List<Impact> impacts;
+  private final Map<NodeId, List<Impact>> impactsByHolder = new TreeMap<>();
 
   LossViews(
       ClusterView cluster,
@@ -70,6 +71,12 @@ final class LossViews {
     this.history = history.entries().stream().collect(Collectors.groupingBy(Failover::group));
     this.rollingOut = rollingOut;
     this.impacts = impacts;
+    for (Impact each : impacts) {
+      Holder holder = facts.agreed().group(each.group()).holder();
+      if (holder != null) {
+        impactsByHolder.computeIfAbsent(holder.node(), _ -> new ArrayList<>()).add(each);
+      }
+    }
   }
 
   Loss.Control control(List<Peer> lost) {
@@ -180,11 +187,9 @@ final class LossViews {
 
   private LossView view(String name, String kind, Loss loss, List<Peer> lost) {
     List<Impact> own =
-        impacts.stream()
-            .filter(
-                each ->
-                    lost.stream()
-                        .anyMatch(p -> facts.agreed().group(each.group()).isHeldBy(p.id())))
+        lost.stream()
+            .flatMap(peer -> impactsByHolder.getOrDefault(peer.id(), List.of()).stream())
+            .sorted(Comparator.comparing(Impact::kind))
             .toList();
     List<ExpectedOutage> outages =
         loss.groups(Loss.Service.INTERRUPTED).stream().map(group -> outage(group, loss)).toList();
