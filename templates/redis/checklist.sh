@@ -144,6 +144,17 @@ check_unsaved_changes() {
     "To keep it, put them into the service's settings. $undo"
 }
 
+# The same for the script `impact`.
+name_unsaved_changes() {
+  local present kind names
+  [[ -s koi.started-with ]] || { echo KOI_UNKNOWN; return; }
+  present=$(print_accounts_and_settings) || fail "The server does not list its accounts and settings."
+  for kind in account setting; do
+    names=$(changed_names "$kind" "$present")
+    [[ -z $names ]] || echo "KOI_LOSES the ${kind}s that were changed only in its memory: $names"
+  done
+}
+
 # No `reload` runs for a local service, or for a server that is still starting.
 check_pending_settings() {
   local names

@@ -94,3 +94,7 @@ class TakeoverTest(BlocksCase):
         self.assertEqual(b.run(f"date -r {STAMP} +%s.%N"), c.run(f"date -r {STAMP} +%s.%N"))
         self.assertIn(b.run(f"date -r {STAMP} '+%F %T'").strip(), c.run(last))
         self.assertEqual("b", self.runs())
+        self.assertNotIn("would interrupt", a.run("koi simulate --move jobs b -o json"))
+        write(c, "/etc/systemd/system/invoices.service.d/long.conf", "[Service]\nExecStart=sleep 600\n")
+        c.run("systemctl daemon-reload && systemctl start --no-block invoices.service")
+        self.assertIn("would interrupt the running job invoices.service", a.run("koi move jobs b 2>&1"))

@@ -74,9 +74,15 @@ public record RepeatedFailures(
   }
 
   private static boolean mayBeRepaired(List<Failover> failures, DefinitionLog log) {
-    return !log.revisions().isEmpty()
-        && failures.get(MIN_SINCE_REVISION - 1).began().toEpochMilli()
-            < log.revisions().getFirst().timeMillis();
+    long failed = failures.get(MIN_SINCE_REVISION - 1).began().toEpochMilli();
+    Rollout latest = log.rollout();
+    // A repair outside the definition, such as a new package, ends with a restart.
+    boolean restarted =
+        latest != null
+            && log.procedure().step() == ServiceChange.Kind.RESTART
+            && failed < latest.startedMillis();
+    return restarted
+        || (!log.revisions().isEmpty() && failed < log.revisions().getFirst().timeMillis());
   }
 
   private static Duration quiet(List<Failover> failures, Duration memory) {

@@ -7,6 +7,7 @@ import dev.koi.core.failover.FailoverHistory;
 import dev.koi.core.message.Failover;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.ServiceName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -124,5 +125,17 @@ class RepeatedFailuresTest {
     crash(20, 30, 40);
     assertThat(at(41).getFirst().suspect().bundle()).isEqualTo("18");
     assertThat(at(41).getFirst().wayBack()).isNull();
+  }
+
+  @Test
+  void aRestartEndsItUnlessTheFailuresGoOn() {
+    crash(20, 30, 40);
+    log =
+        log.begin(
+            Operation.of(Operation.Verb.RESTART, new ServiceName("shop"), null, null),
+            new Rollout.Start(1, RolloutOptions.DEFAULT, 45_000, null, null, null));
+    assertThat(at(46)).isEmpty();
+    crash(50, 60);
+    assertThat(at(61)).hasSize(1);
   }
 }

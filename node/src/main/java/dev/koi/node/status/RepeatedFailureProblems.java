@@ -64,11 +64,16 @@ record RepeatedFailureProblems(
       next =
           wayBack.pieces() == 0
               ? next + ", or remove all services of the definition with " + command
-              : "run " + command + " to take that revision back, or " + next;
+              : "run " + command + " to undo that revision and any later one, or " + next;
     }
     long minutes = Math.ceilDiv(found.quiet().toSeconds(), 60);
     return ProblemKind.SERVICE_KEEPS_FAILING
-        .of(text, next + "; this ends after " + minutes + " min without a failure")
+        .of(
+            text,
+            next
+                + "; this ends after "
+                + minutes
+                + " min without a failure, or with `koi restart SERVICE`")
         .inGroup(found.group());
   }
 }

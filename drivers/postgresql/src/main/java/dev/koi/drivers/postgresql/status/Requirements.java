@@ -92,6 +92,9 @@ public final class Requirements {
       List.of("poolers", "machine")
           .forEach(name -> checklist.repeat(pg.out(), pg.conditions(), name, server));
     } else {
+      if (state == ServerFacts.State.PAUSED) {
+        checklist.repeat(pg.out(), pg.conditions(), "poolers", server);
+      }
       items.add(
           new Item(
               "machine",
