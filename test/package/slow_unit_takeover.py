@@ -17,6 +17,7 @@ UNITS = {
 CRM = "service crm { template systemd  unit crm.service  status_interval 1s }\n"
 MAIL = CRM.replace("crm", "mail")
 BROKEN = 'service broken { priority 90  role master  script start { text "#!/bin/sh\\nexit 1\\n" } }\n'
+BROKEN = BROKEN.replace("script start", 'script impact { text "#!/bin/sh\\n" } script start')
 # No periodic check comes in time, so only the move itself can carry a run.
 TIMER = "service invoices { template systemd  unit invoices.timer  status_interval 1h }\n"
 STAMP = "/var/lib/systemd/timers/stamp-invoices.timer"
@@ -57,8 +58,13 @@ class TakeoverTest(BlocksCase):
 
     def check_first_master(self, a: Container, b: Container) -> None:
         b.run("touch /etc/crm.conf && systemctl enable --now crm")
+        write(a, "/etc/systemd/system/crm.service.d/path.conf", "[Service]\nExecStart=\nExecStart=/opt/crm\n")
+        a.run("systemctl daemon-reload")
         for definition in (CRM + BROKEN, jobs(CRM, BROKEN)):
-            self.assertIn("crm.service runs on b again", self.fail_to_apply(a, definition))
+            said = self.fail_to_apply(a, definition)
+            self.assertIn("on a: crm.service cannot start without /opt/crm", said)
+            self.assertIn("its script impact runs only with `impact_timeout`", said)
+            self.assertIn("crm.service runs on b again", said)
             self.await_blocked(b)
             self.assertEqual("b", self.running("crm"))
             self.assertEqual("enabled", b.run("systemctl is-enabled crm").strip())

@@ -81,7 +81,8 @@ class ProbeTest(BusyCase):
     def test_only_a_loss_forbids_the_move_back(self) -> None:
         self.form()
         self.a.sql("CREATE PUBLICATION feed FOR ALL TABLES; CREATE UNLOGGED TABLE cache AS SELECT 1")
-        self.assertIn("Unlogged tables have rows", self.probe("allow", code=1, KOI_DRILL_RETURN="1"))
+        refusal = self.probe("allow", code=1, KOI_DRILL_RETURN="1")
+        self.assertIn("Unlogged tables have rows, such as public.cache in postgres", refusal)
         self.a.sql("TRUNCATE cache")
         self.probe("allow", KOI_DRILL_RETURN="1")
         self.probe("allow", KOI_DRILL_RETURN="1", PGPORT="1")  # no server answers

@@ -40,10 +40,12 @@ public final class LossesText {
   }
 
   public static String reboot(LossView loss, SimulationView.Reboot reboot, Look look) {
+    String cost =
+        LossView.AT_RISK.equals(loss.otherData()) ? ", but unreplicated data is at risk" : "";
     StringBuilder out = new StringBuilder();
     out.append(
             reboot.safe()
-                ? Ink.GOOD.paint(loss.lost() + " can be rebooted now.", look)
+                ? Ink.GOOD.paint(loss.lost() + " can be rebooted now" + cost + ".", look)
                 : Ink.BAD.paint(loss.lost() + " cannot be rebooted now.", look))
         .append('\n');
     reboot.obstacles().forEach(obstacle -> WhyText.paragraph(out, "! ", obstacle, look));

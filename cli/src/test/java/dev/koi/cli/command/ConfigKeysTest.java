@@ -33,7 +33,7 @@ class ConfigKeysTest {
         .containsPattern("node.port +42013 +" + conf + ":2\n")
         .containsPattern("cluster.password +\\(hidden\\) +" + conf + ":5\n")
         .containsPattern("time.lease_soft +800ms +default\n")
-        .containsPattern("node.name +- +default: the host's name\n")
+        .containsPattern("node.name +- +default: the host's name at the first start\n")
         .doesNotContain("horse");
     String narrow = Run.koi("config", "list", "-f", conf.toString()).out();
     assertThat(narrow.lines()).allSatisfy(line -> assertThat(line).hasSizeLessThanOrEqualTo(80));

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** The one replication script that may run at a time, with its time-out and its interruption. */
@@ -104,7 +105,11 @@ final class ScriptSlot {
                   ? "it printed no line of 1 to " + Position.MAX_NUMBERS + " integers below 2^63"
                   : RunnerWords.say(outcome);
       List<String> said = lines.stream().filter(line -> !line.isBlank()).toList();
-      return said.isEmpty() ? cause : cause + "; last output: " + said.getLast().strip();
+      String log =
+          said.stream()
+              .flatMap(line -> Stream.ofNullable(ScriptLines.text("KOI_LOG", line)))
+              .reduce("", (_, path) -> " (see " + path + ")");
+      return said.isEmpty() ? cause : cause + "; last output: " + said.getLast().strip() + log;
     }
   }
 

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
  * @param failures the failovers that a service has caused, newest first
  * @param quiet how long after the last failure this ends
  * @param suspect the revision that came just before the failures; null if none did
- * @param wayBack the revision that takes the suspect back; null if none can
+ * @param wayBack the revision that takes the suspect back; null if none can, or if a rollback would
+ *     undo later changes too
  */
 public record RepeatedFailures(
     GroupName group,
@@ -119,7 +120,9 @@ public record RepeatedFailures(
   }
 
   private static @Nullable Revision wayBack(@Nullable Revision suspect, DefinitionLog log) {
-    return suspect == null || (log.rollout() != null && !log.procedure().allowsRollback())
+    return suspect == null
+            || !suspect.bundle().equals(log.currentRevision().bundle())
+            || (log.rollout() != null && !log.procedure().allowsRollback())
         ? null
         : log.before(suspect.number());
   }

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class TimerStamps {
 
-  static final String KEYWORD = "KOI_TIMER_STAMP";
+  public static final String KEYWORD = "KOI_TIMER_STAMP";
 
   private static final String VARIABLE = "KOI_TIMER_STAMPS";
   private static final Pattern STAMP = Pattern.compile("([!-<>-~]{1,255})=([0-8]?[0-9]{1,18})");

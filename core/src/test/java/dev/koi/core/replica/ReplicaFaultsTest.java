@@ -172,7 +172,7 @@ class ReplicaFaultsTest extends ReplicaFixture {
     granted(2, B, 100, 1);
     for (int attempt = 0; attempt < 2; attempt++) {
       exit(0, "100");
-      exit(1, "refused");
+      exit(1, "KOI_LOG /var/clone.log", "refused");
       awaitWake();
     }
     exit(0, "100");
@@ -181,7 +181,7 @@ class ReplicaFaultsTest extends ReplicaFixture {
     assertThat(log())
         .containsExactly(
             "Running db/follow: the master is b",
-            "! db/follow failed: exit code 1; last output: refused",
+            "! db/follow failed: exit code 1; last output: refused (see /var/clone.log)",
             "db follows b");
   }
 

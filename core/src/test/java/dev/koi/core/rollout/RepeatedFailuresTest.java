@@ -88,11 +88,13 @@ class RepeatedFailuresTest {
     crash(15);
     log = log.failed("it crashed").finished();
     apply("bad", 20);
-    crash(30);
-    apply("unrelated", 35);
-    crash(40, 50);
+    crash(30, 40, 50);
     assertThat(at(51).getFirst().suspect().bundle()).isEqualTo("bad");
     assertThat(at(51).getFirst().wayBack().bundle()).isEqualTo("good");
+    apply("a new password", 55);
+    crash(60, 70);
+    assertThat(at(71).getFirst().suspect().bundle()).isEqualTo("bad");
+    assertThat(at(71).getFirst().wayBack()).as("it would undo the later change").isNull();
   }
 
   @Test

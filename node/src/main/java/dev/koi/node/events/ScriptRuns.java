@@ -6,6 +6,7 @@ import dev.koi.core.message.Happening;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.runner.Ending;
+import dev.koi.core.runner.TimerStamps;
 import dev.koi.core.time.Moment;
 import dev.koi.node.port.Clock;
 import java.time.Duration;
@@ -75,7 +76,10 @@ public final class ScriptRuns {
   }
 
   private static ScriptRun view(Finished run, Moment now) {
-    List<String> lines = run.report().lastLines();
+    List<String> lines =
+        run.report().lastLines().stream()
+            .filter(line -> !line.startsWith(TimerStamps.KEYWORD))
+            .toList();
     boolean failed = !run.report().ending().equals(new Ending.Exited(0));
     String output =
         failed ? EndingWords.of(run.report()) : lines.isEmpty() ? null : lines.getLast();

@@ -8,7 +8,9 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.core.rollout.ServiceChange;
 import dev.koi.core.rollout.Target;
+import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
+import dev.koi.services.DeclaredScripts;
 import dev.koi.services.FolderScan;
 import dev.koi.services.NestedMounts;
 import dev.koi.services.ServiceChecks;
@@ -107,6 +109,10 @@ final class PlanCheck {
     }
     boolean newData = data.check(service, wanted);
     wanted.stage(staged);
+    if (Files.isRegularFile(staged.resolve(ServiceOptions.IMPACT))
+        && DeclaredScripts.declared(staged, wanted.conf().options()).impactTimeout().isZero()) {
+      plan.warnings.add(service.place() + ": its script impact runs only with `impact_timeout`");
+    }
     UnaryOperator<String> real =
         text -> text.replace(staged.toString(), wanted.folder().toString());
     try {

@@ -7,6 +7,7 @@ import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.rollout.RunningUnit;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
+import dev.koi.services.UnitQueries;
 import dev.koi.services.definition.RenderedService;
 import dev.koi.services.units.ServiceUnits;
 import dev.koi.services.units.Systemctl;
@@ -31,6 +32,11 @@ final class RunningUnits {
       try {
         ServiceUnits units =
             ServiceUnits.find(service.group(), name, added.folder(), added.conf().options());
+        for (String program : UnitQueries.missingPrograms(type.unit())) {
+          plan.warnings.add(
+              "%s cannot start without %s, which is missing unless the group mounts it"
+                  .formatted(type.unit(), program));
+        }
         List<String> active = active(units.units());
         if (active.isEmpty() || isManaged(plan.node, type, units)) {
           continue;

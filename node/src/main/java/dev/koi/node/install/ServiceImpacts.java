@@ -11,7 +11,7 @@ import dev.koi.node.log.Words;
 import dev.koi.node.port.ImpactCall;
 import dev.koi.services.NestedMounts;
 import dev.koi.services.TemplateStamp;
-import dev.koi.services.TimerJobs;
+import dev.koi.services.UnitQueries;
 import dev.koi.services.definition.ServiceScript;
 import dev.koi.services.template.GroupStorage;
 import dev.koi.services.template.TemplateCatalog;
@@ -62,7 +62,7 @@ record ServiceImpacts(ImpactCall call, @Nullable Path guard, ExecutorService thr
     List<Impact> impacts = new ArrayList<>();
     try {
       if (call.onMaster() && service.options().type() instanceof ServiceType.Systemd systemd) {
-        for (String job : TimerJobs.running(systemd.unit())) {
+        for (String job : UnitQueries.runningJobs(systemd.unit())) {
           impacts.add(impact(service, Impact.Kind.INTERRUPTS, "the running job " + job));
         }
       }
@@ -109,8 +109,14 @@ record ServiceImpacts(ImpactCall call, @Nullable Path guard, ExecutorService thr
           output.add(line);
           String[] words = line.strip().split(" ", 2);
           Impact.Kind kind = LINES.get(words[0]);
-          if (kind != null && impacts.size() < MAX_OF_SERVICE) {
+          if (impacts.size() >= MAX_OF_SERVICE) {
+            return;
+          }
+          if (kind != null) {
             impacts.add(impact(service, kind, words.length > 1 ? secrets.apply(words[1]) : "data"));
+          } else if (words[0].startsWith("KOI_")) {
+            String cause = "its script impact has printed the unknown line " + secrets.apply(line);
+            impacts.add(impact(service, Impact.Kind.UNANSWERED, cause));
           }
         };
     ProcessBuilder process =

@@ -64,7 +64,7 @@ record RepeatedFailureProblems(
       next =
           wayBack.pieces() == 0
               ? next + ", or remove all services of the definition with " + command
-              : "run " + command + " to undo that revision and any later one, or " + next;
+              : "run " + command + " to take that revision back, or " + next;
     }
     long minutes = Math.ceilDiv(found.quiet().toSeconds(), 60);
     return ProblemKind.SERVICE_KEEPS_FAILING

@@ -181,7 +181,7 @@ class ServiceProberTest {
     script(
         "impact",
         "echo KOI_BUSY a job; echo KOI_LOSES $KOI_IMPACT $KOI_IS_PROMOTED; echo Broken.; exit 1");
-    assertThat(impacts("")).containsExactly("koi does not know what db on a would lose");
+    assertThat(impacts("")).containsExactly("koi does not know what data db on a would lose");
     assertThat(impacts("impact_timeout 14s"))
         .containsExactly(
             "db on a would lose move 1",
@@ -199,5 +199,14 @@ class ServiceProberTest {
     assertThat(impacts("impact_timeout 50ms"))
         .containsExactly(
             "db on a cannot say what it would lose: its script impact did not end within 50ms");
+  }
+
+  @Test
+  void aMistypedLineDoesNotMeanThatNothingIsLost() throws Exception {
+    script("impact", "echo Looking; echo KOI_LOSE the orders");
+    assertThat(impacts("impact_timeout 14s"))
+        .singleElement()
+        .asString()
+        .endsWith("unknown line KOI_LOSE the orders");
   }
 }

@@ -30,6 +30,11 @@ public record Finding(String code, Severity severity, String text, String advice
     return new Finding(code, Severity.CRITICAL, text, advice);
   }
 
+  /** Clients could not use this standby as master. It is a warning, and the last successor. */
+  public static Finding ofUnusableStandby(String code, String text, String advice) {
+    return critical(code, text, advice);
+  }
+
   /** Makes this a notice below a feature level, because an upgrade waits for the verdict OK. */
   public Finding fromLevel(int level, Invocation call) {
     return noticeUnless(call.featureLevel() >= level);

@@ -71,7 +71,7 @@ public record FailureLogs(Invocation call, Path state, Output out) {
     if (call.get("KOI_COPY").equals("verify")) {
       return "(see " + file + ") " + cause; // a drill records only the last line
     }
-    out.line("The log is in " + file + ".");
+    out.line(call.action().equals("follow") ? "KOI_LOG " + file : "The log is in " + file + ".");
     return cause;
   }
 

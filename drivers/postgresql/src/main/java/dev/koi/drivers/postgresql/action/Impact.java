@@ -53,9 +53,13 @@ public record Impact(Instance pg) {
 
   private void unloggedRows() {
     List<String> databases = new DataDirectory(pg).databasesWithUnloggedRows();
-    if (databases.isEmpty()) {
-      return;
+    if (!databases.isEmpty()) {
+      pg.out().loses("the rows of all unlogged tables" + examples(databases));
     }
+  }
+
+  /** Continues a sentence with some unlogged tables of the databases that have these OIDs. */
+  String examples(List<String> databases) {
     // The names only help the reader, so a server that does not give them changes no answer.
     Command.Result names =
         sql()
@@ -69,10 +73,7 @@ public record Impact(Instance pg) {
             .map(name -> sql().asClientOf(name).runScript("unlogged-tables").out())
             .filter(each -> !each.isEmpty())
             .toList();
-    pg.out()
-        .loses(
-            "the rows of all unlogged tables"
-                + (tables.isEmpty() ? "" : ", such as " + String.join(" and ", tables)));
+    return tables.isEmpty() ? "" : ", such as " + String.join(" and ", tables);
   }
 
   private void collations() {

@@ -13,6 +13,7 @@ import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Repository;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.plan.Parameters;
+import java.util.List;
 
 /** The steps of the probe that concern this node's own server. The script does a client's steps. */
 public final class Probe {
@@ -38,11 +39,13 @@ public final class Probe {
   }
 
   private void allow() {
-    if (new DataDirectory(pg).hasUnloggedRows()) {
+    List<String> unlogged = new DataDirectory(pg).databasesWithUnloggedRows();
+    if (!unlogged.isEmpty()) {
       throw new Failure(
-          "Unlogged tables have rows, which every failover empties. Make them logged with ALTER"
-              + " TABLE ... SET LOGGED, or TRUNCATE them; DELETE is not enough."
-              + " In psql, \\dt+ shows them.");
+          "Unlogged tables have rows"
+              + new Impact(pg).examples(unlogged)
+              + ", which every failover empties. Make them logged with ALTER TABLE ... SET LOGGED,"
+              + " or TRUNCATE them; DELETE is not enough.");
     }
     if (!pg.call().get("KOI_DRILL_RETURN").isEmpty()) {
       // A server that takes no query may be why the drill has failed, and must not keep the group.

@@ -98,7 +98,8 @@ public record Backrest(Instance pg) {
             .relay(
                 line -> {
                   log.add(line);
-                  if (line.contains("WARN: ")) {
+                  // The first backup after each change of master has this warning.
+                  if (line.contains("WARN: ") && !line.contains("a timeline switch has occurred")) {
                     pg.out().line("pgBackRest: " + Text.after(line, "WARN: "));
                   } else if (line.contains(" file ") && line.contains("%)")) {
                     progress.advances(

@@ -39,7 +39,7 @@ public record SuccessorPoolers(Instance pg) {
         return Optional.empty();
       }
       return Optional.of(
-          Finding.critical(
+          Finding.ofUnusableStandby(
               "POSTGRESQL_POOLER_LACKS_SERVER",
               pooler.subject() + " would not find a master on " + node,
               "add the address of " + node + " to the parameter servers of the service pgbouncer"));
