@@ -48,7 +48,7 @@ class ExplainTest(HttpCase):
 
         self.settle()
         self.assertRegex(
-            self.text(asked, "simulate", "--all"), rf"\n{predicted} +interrupted +[\d.]+ s +none"
+            self.text(asked, "simulate", "--all"), rf"\n{predicted} +interrupted +[\d.]+ s +unknown"
         )
         self.assertIn(f"to {old.name}", self.text(asked, "simulate", "--move", "default", old.name))
         self.text(asked, "move", "default", old.name, "--reason", "new kernel")
