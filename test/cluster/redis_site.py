@@ -82,7 +82,10 @@ class Replica:
             **variables,
         }
         done = subprocess.run(
-            ["bash", action if action in ("hand-back", "impact", "prepare", "probe", "reload") else "service"],
+            [
+                "bash",
+                action if action in ("hand-back", "impact", "prepare", "probe", "reload") else "service",
+            ],
             cwd=self.service,
             env={key: str(value) for key, value in environment.items()},
             text=True,

@@ -27,8 +27,9 @@ class ReaderTest {
         """
         node { elector true  runner false  state_dir "%s"  %s }
         cluster { password a-password-for-this-test  transport 127.0.0.1  electors former-host }
-        """;
-    Path file = Files.writeString(folder.resolve("koi.conf"), text.formatted(folder, keys));
+        """
+            .formatted(folder, keys);
+    Path file = Files.writeString(folder.resolve("koi.conf"), text);
     Options options =
         new Options(
             List.of(file), null, EnumSet.noneOf(Options.Log.class), null, true, false, false);
