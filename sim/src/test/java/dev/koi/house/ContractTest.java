@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** docs/internals/contract.md says which test holds what: each that it names is there. */
+/** test/contract.md says which test holds what: each that it names is there. */
 class ContractTest {
 
   private static final Pattern NAMED =
@@ -27,7 +27,7 @@ class ContractTest {
 
   @Test
   void everyTestThatTheContractNamesIsThere() throws Exception {
-    String contract = Files.readString(house.root().resolve("docs/internals/contract.md"));
+    String contract = Files.readString(house.root().resolve("test/contract.md"));
     contract = contract.substring(contract.indexOf("## Defects")); // before it: how names look
     Map<String, String> sources = sources();
     List<String> missing = new ArrayList<>();
