@@ -250,7 +250,8 @@ class OtherDatabaseTest(DefinitionCase):
         self.assertIn("group with a new name", self.apply(other, "--dry-run", code=1)["message"])
         self.apply(f"group default2 {{\n{other}}}\n", "--dry-run")
         self.apply("group default { }", "--yes")
-        self.assertIn("group default has had a database", str(self.apply(other, "--dry-run")))
+        self.assertIn(f"its former {KIND}", self.apply(other, "--dry-run", code=1)["message"])
+        self.assertIn("group default has had a database", str(self.apply(self.database(KIND), "--dry-run")))
 
 
 class AddedDatabaseTest(DefinitionCase):

@@ -75,6 +75,10 @@ final class PlanWriter {
     for (ServicePlan service : plan.services) {
       folders.put(service.group(), service.groupFolder());
       stage(service);
+      String former = FormerDatabase.note(plan.node, service);
+      if (former != null) {
+        replace(staging(copy), FormerDatabase.noteFile(plan.node, service.group()), former);
+      }
     }
     if (settings) {
       // The folder of a local group may be missing because its file system is not mounted.
