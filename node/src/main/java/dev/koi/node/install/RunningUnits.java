@@ -13,6 +13,8 @@ import dev.koi.services.units.ServiceUnits;
 import dev.koi.services.units.Systemctl;
 import dev.koi.services.units.UnitFacts;
 import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,39 +23,65 @@ final class RunningUnits {
 
   private RunningUnits() {}
 
-  /** Adds them to the plan. One that koi already runs under another name is not taken over. */
+  /** Adds them to the plan. */
   static void find(CopyPlan plan) {
     for (ServicePlan service : Systemctl.isAvailable() ? plan.services : List.<ServicePlan>of()) {
-      RenderedService added = service.installed() == null ? service.wanted() : null;
-      if (added == null || !(added.conf().options().type() instanceof ServiceType.Systemd type)) {
+      RenderedService wanted = service.wanted();
+      if (wanted == null || !(wanted.conf().options().type() instanceof ServiceType.Systemd type)) {
         continue;
       }
-      ServiceName name = service.change().service();
       try {
+        if (!getsUnit(service, type)) {
+          continue;
+        }
         ServiceUnits units =
-            ServiceUnits.find(service.group(), name, added.folder(), added.conf().options());
+            ServiceUnits.find(
+                service.group(),
+                service.change().service(),
+                wanted.folder(),
+                wanted.conf().options());
         for (String program : UnitQueries.missingPrograms(type.unit())) {
           plan.warnings.add(
               "%s cannot start without %s, which is missing unless the group mounts it"
                   .formatted(type.unit(), program));
         }
-        List<String> active = active(units.units());
-        if (active.isEmpty() || isManaged(plan.node, type, units)) {
-          continue;
-        }
-        String starter = possibleStarter(plan, service.group(), active);
-        if (starter != null) {
-          plan.caution(
-              "%s stays stopped if this change fails, unless service %s starts it"
-                  .formatted(active.getFirst(), starter));
-        } else {
-          boolean masterOnly = units.kind() == ServiceUnits.Kind.MASTER_ONLY;
-          plan.running.add(
-              new RunningUnit(service.group(), name, plan.node.name(), active, masterOnly));
-        }
+        note(plan, service, units, UnitQueries.runningJobs(type.unit()));
       } catch (IOException e) {
         plan.caution("koi cannot tell whether %s runs: %s".formatted(type.unit(), e.getMessage()));
       }
+    }
+  }
+
+  /** Whether the service is new, or has had another unit or type. */
+  static boolean getsUnit(ServicePlan service, ServiceType.Systemd type) throws IOException {
+    InstalledService installed = service.installed();
+    return installed == null || !installed.options().type().equals(type);
+  }
+
+  /** A unit that koi already runs under another name is not taken over. */
+  static void note(CopyPlan plan, ServicePlan service, ServiceUnits units, List<String> runningJobs)
+      throws IOException {
+    if (isManaged(plan.node, units)) {
+      return;
+    }
+    boolean masterOnly = units.kind() == ServiceUnits.Kind.MASTER_ONLY;
+    for (String job : masterOnly ? runningJobs : List.<String>of()) {
+      plan.caution(
+          "taking over %s would interrupt the running job %s".formatted(units.named(), job));
+    }
+    List<String> active = active(units.units());
+    if (active.isEmpty()) {
+      return;
+    }
+    String starter = possibleStarter(plan, service.group(), active);
+    if (starter != null) {
+      plan.caution(
+          "%s stays stopped if this change fails, unless service %s starts it"
+              .formatted(active.getFirst(), starter));
+    } else {
+      ServiceName name = service.change().service();
+      plan.running.add(
+          new RunningUnit(service.group(), name, plan.node.name(), active, masterOnly));
     }
   }
 
@@ -70,13 +98,12 @@ final class RunningUnits {
         .toList();
   }
 
-  private static boolean isManaged(LocalNode node, ServiceType.Systemd type, ServiceUnits units)
-      throws IOException {
+  private static boolean isManaged(LocalNode node, ServiceUnits units) throws IOException {
     for (var group : node.folders(node.running().configuration()).entrySet()) {
       for (InstalledService other :
           InstalledService.in(group.getKey(), group.getValue()).values()) {
         if (other.options().type() instanceof ServiceType.Systemd(String unit)
-            && (unit.equals(type.unit())
+            && (unit.equals(units.named())
                 || units.units().stream().anyMatch(one -> one.id().equals(unit)))) {
           return true;
         }
@@ -117,14 +144,22 @@ final class RunningUnits {
         || options.leftovers().stream().map(Leftover::name).anyMatch(units::contains);
   }
 
-  /** koi's drop-ins may still exist, but have no effect without the services' folders. */
+  /** Starts this node's units of the groups that have these steps. */
   static void start(LocalNode node, List<RunningUnit> units, List<GroupChange> steps)
       throws IOException {
-    Systemctl.start(
-        units.stream()
-            .filter(unit -> unit.node().equals(node.name()))
-            .filter(unit -> steps.stream().anyMatch(step -> step.group().equals(unit.group())))
-            .flatMap(unit -> unit.names().stream())
-            .toList());
+    List<String> names = new ArrayList<>();
+    for (RunningUnit unit : units) {
+      if (unit.node().equals(node.name())
+          && steps.stream().anyMatch(step -> step.group().equals(unit.group()))) {
+        names.addAll(unit.names());
+        // koi's drop-ins may still exist, and have an effect as long as the service's folder does.
+        Path folder = node.folders(node.running().configuration()).get(unit.group());
+        if (folder != null
+            && InstalledService.in(unit.group(), folder).containsKey(unit.service())) {
+          Systemctl.awaitUnblocked(unit.names());
+        }
+      }
+    }
+    Systemctl.start(names);
   }
 }

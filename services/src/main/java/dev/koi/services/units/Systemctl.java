@@ -4,14 +4,19 @@ import dev.koi.services.ServiceUser;
 import dev.koi.services.template.TemplateCheck;
 import dev.koi.services.template.TemplateException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
 /** Asks this machine's systemd. The methods block. */
 public final class Systemctl {
+
+  private static final int UNBLOCK_ATTEMPTS = 40;
+  private static final Duration UNBLOCK_PAUSE = Duration.ofMillis(500);
 
   private Systemctl() {}
 
@@ -28,6 +33,25 @@ public final class Systemctl {
   public static boolean isBooting() throws IOException {
     List<String> state = run("show", "--value", "--property=SystemState");
     return state.contains("initializing") || state.contains("starting");
+  }
+
+  /** Waits until the daemon has removed koi's drop-ins of these units, and systemd knows that. */
+  public static void awaitUnblocked(List<String> units) throws IOException {
+    int attempts = 0;
+    for (String unit : units) {
+      while (show(unit).dropIns().stream()
+          .anyMatch(path -> path.contains("/" + UnitBlock.FILE_PREFIX))) {
+        if (++attempts == UNBLOCK_ATTEMPTS) {
+          throw new IOException("koi's drop-in still blocks " + unit);
+        }
+        try {
+          Thread.sleep(UNBLOCK_PAUSE);
+        } catch (InterruptedException _) {
+          Thread.currentThread().interrupt();
+          throw new InterruptedIOException("the wait for " + unit + " was interrupted");
+        }
+      }
+    }
   }
 
   /** Starts them in one transaction, and throws unless all are active afterwards. */
