@@ -83,7 +83,6 @@ public record DefinitionLog(
    */
   public DefinitionLog begin(Revision next, Rollout.Start start, boolean restorable) {
     boolean isNew = next.number() != current;
-    boolean restores = isNew && restorable && currentRevision().failure() == null;
     List<Revision> kept = new ArrayList<>(revisions);
     if (isNew) {
       kept.addFirst(shortened(next));
@@ -93,9 +92,23 @@ public record DefinitionLog(
             || kept.stream().mapToInt(Revision::pieces).sum() > MAX_PIECES)) {
       kept.remove(kept.size() - (kept.getLast().number() == current ? 2 : 1));
     }
-    long former = restores ? current : Rollout.NO_FORMER;
+    long former = restores(next.number(), restorable) ? current : Rollout.NO_FORMER;
     return new DefinitionLog(
         next.number(), kept, running(start, next.number(), former, null), holds);
+  }
+
+  /** Whether a failed roll-out of the revision with this number would be taken back. */
+  public boolean restores(long number, boolean restorable) {
+    return number != current && restorable && currentRevision().failure() == null;
+  }
+
+  /** The units that the latest roll-out took over, if it has failed and was not taken back. */
+  List<RunningUnit> unitsOfFailedChange() {
+    UnitTakeover takeover =
+        rollout != null && rollout.phase() == Rollout.Phase.FAILED
+            ? rollout.options().takeover()
+            : null;
+    return takeover == null ? List.of() : takeover.units();
   }
 
   /** Begins a conversion, which rolls out this revision. */
@@ -167,8 +180,10 @@ public record DefinitionLog(
 
     List<Revision> marked =
         revisions.stream().map(r -> isNew && r.number() == current ? r.failed(text) : r).toList();
+    UnitTakeover takeover = was.options().takeover();
+    String advice = takeover == null ? "" : continuation(takeover.recoveryAdvice());
     return was.former() == Rollout.NO_FORMER || !blamesRevision
-        ? new DefinitionLog(current, marked, was.in(Rollout.Phase.FAILED, text), holds)
+        ? new DefinitionLog(current, marked, was.in(Rollout.Phase.FAILED, text + advice), holds)
         : new DefinitionLog(was.former(), marked, was.in(Rollout.Phase.TAKING_BACK, text), holds);
   }
 
@@ -189,14 +204,16 @@ public record DefinitionLog(
   /** What has become of the units continues the cause of the failure. */
   public DefinitionLog with(RolloutAction.ReturnUnits units) {
     Rollout was = Objects.requireNonNull(rollout);
-    String outcomes =
-        units.outcomes().stream()
-            .map(text -> "; " + cut(text, MAX_FAILURE))
-            .collect(Collectors.joining());
     Rollout next =
         was.with(was.options().takingOver(units.next()))
-            .in(was.phase(), was.failure() + cut(outcomes, MAX_OUTCOMES));
+            .in(was.phase(), was.failure() + continuation(units.outcomes()));
     return new DefinitionLog(current, revisions, next, holds);
+  }
+
+  private static String continuation(List<String> texts) {
+    String all =
+        texts.stream().map(text -> "; " + cut(text, MAX_FAILURE)).collect(Collectors.joining());
+    return Objects.requireNonNull(cut(all, MAX_OUTCOMES));
   }
 
   public DefinitionLog with(Holds next) {

@@ -64,7 +64,9 @@ final class RolloutTurn {
         (id, state) -> {
           Peer peer = at.heard().peer(id);
           NodePlan plan = state.plan();
-          if (peer == null || at.agreed().spec().nodeMaintenance().containsKey(id)) {
+          if (peer == null
+              || at.agreed().spec().nodeMaintenance().containsKey(id)
+              || UnitTakeover.leavesOut(target, peer)) {
             return;
           }
           if (plan == null) {

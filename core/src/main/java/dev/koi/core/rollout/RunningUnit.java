@@ -6,7 +6,7 @@ import dev.koi.core.name.ServiceName;
 import java.util.List;
 
 /**
- * A systemd unit that runs on a node without koi, and for which a change adds a service.
+ * A systemd unit that runs on a node without koi, and that a change gives to a service.
  *
  * @param names the active ones among that unit, its triggers and its parts; at least one
  * @param masterOnly whether the service has the role master
@@ -24,5 +24,9 @@ public record RunningUnit(
 
   String startAdvice() {
     return "run `systemctl start %s` on %s".formatted(String.join(" ", names), node);
+  }
+
+  String startAdviceAfterRemoval() {
+    return startAdvice() + " once it runs nowhere";
   }
 }

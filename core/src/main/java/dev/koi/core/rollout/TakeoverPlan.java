@@ -51,42 +51,79 @@ public final class TakeoverPlan {
         masters.add(new FirstMaster(group, master));
       }
     }
-    long runners = peers().filter(peer -> peer.card().runner()).count();
-    return new UnitTakeover(units, masters, (int) runners, false);
+    List<NodeName> runners =
+        peers().filter(peer -> peer.card().runner()).map(peer -> peer.card().name()).toList();
+    return new UnitTakeover(units, masters, runners, false);
   }
 
   private boolean isStorable() {
     return at.agreed().level() >= FeatureLevel.UNIT_TAKEOVER && units.size() <= MAX_STORED;
   }
 
-  /** What the user is asked about, given what the new settings change in the agreed groups. */
-  public List<String> cautions(RolloutOptions options, List<Change.GroupDeclared> declarations) {
+  /**
+   * What the user is asked about.
+   *
+   * @param declarations what the new settings change in the agreed groups
+   * @param restores whether a failure of the change is taken back
+   */
+  public List<String> cautions(
+      RolloutOptions options, List<Change.GroupDeclared> declarations, boolean restores) {
     List<String> cautions = new ArrayList<>();
-    if (!units.isEmpty() && !isStorable()) {
+    if (!units.isEmpty() && (!restores || !isStorable())) {
       cautions.add(
           "the units that koi takes over stay stopped if this change fails, unless you "
-              + (units.size() > MAX_STORED
-                  ? "add fewer at a time"
-                  : "first run `koi upgrade finalize`"));
+              + (!restores
+                  ? "add them in a later change, once the rest has succeeded"
+                  : units.size() > MAX_STORED
+                      ? "add fewer at a time"
+                      : "first run `koi upgrade finalize`"));
     }
     for (RunningUnit unit : units) {
       if (unit.masterOnly()) {
         NodeName master = masterAfter(unit.group(), options);
-        cautions.add(caution(unit, master, failsBack(unit.group(), master, declarations)));
+        cautions.add(caution(unit, master, declarations));
       }
     }
     return cautions;
   }
 
-  private static String caution(RunningUnit unit, @Nullable NodeName master, boolean failsBack) {
-    if (master == null || failsBack) {
+  /** For a change that removes the services of units which a failed change has taken over. */
+  public List<String> rollbackCautions(DefinitionLog log) {
+    return log.unitsOfFailedChange().stream()
+        .filter(
+            unit ->
+                changes(unit.group())
+                    .anyMatch(
+                        change ->
+                            change.names(ServiceChange.Kind::removes).contains(unit.service())))
+        .map(
+            unit ->
+                "%s ran before the failed change, and koi does not start it again; afterwards %s"
+                    .formatted(unit.name(), unit.startAdviceAfterRemoval()))
+        .toList();
+  }
+
+  private String caution(
+      RunningUnit unit, @Nullable NodeName master, List<Change.GroupDeclared> declarations) {
+    GroupName group = unit.group();
+    if (master == null || failsBack(group, master, declarations)) {
       return "%s stops on %s, and then runs on whichever node becomes master of %s"
-          .formatted(unit.name(), unit.node(), unit.group());
+          .formatted(unit.name(), unit.node(), group);
     }
-    return master.equals(unit.node())
-        ? "%s restarts on %s when koi takes it over".formatted(unit.name(), master)
-        : "%s stops on %s, and then runs only on %s, the master of %s"
-            .formatted(unit.name(), unit.node(), master, unit.group());
+    if (master.equals(unit.node())) {
+      return "%s restarts on %s when koi takes it over".formatted(unit.name(), master);
+    }
+    // koi does not move the group itself, since that interrupts the services that it already has.
+    boolean canStay =
+        !hasNoServices(group)
+            && count(group, master) == 0
+            && unit.node().equals(preferredNode(group))
+            && !failsBack(group, unit.node(), declarations);
+    return "%s stops on %s, and then runs only on %s, the master of %s"
+            .formatted(unit.name(), unit.node(), master, group)
+        + (canStay
+            ? "; to keep it on %s, first run `koi move %s %1$s`".formatted(unit.node(), group)
+            : "");
   }
 
   private boolean failsBack(
@@ -119,7 +156,7 @@ public final class TakeoverPlan {
     return holder == null || moves ? null : at.heard().nameOf(holder.node(), at.agreed());
   }
 
-  /** The node that runs most of the group's units. A database's master is chosen by its data. */
+  /** A database's master is chosen by its data. */
   private @Nullable NodeName firstMaster(GroupName group) {
     if (!isStorable()
         || !hasNoServices(group)
@@ -127,6 +164,11 @@ public final class TakeoverPlan {
         || changes(group).anyMatch(change -> change.needsAllNodes() || !change.onlyAdds())) {
       return null;
     }
+    return preferredNode(group);
+  }
+
+  /** The node that runs most of the group's units, among those that may take the group. */
+  private @Nullable NodeName preferredNode(GroupName group) {
     return peers()
         .filter(peer -> !at.agreed().spec().drained().contains(peer.id()))
         .filter(peer -> !at.agreed().wish(group, peer.id()).stopped())

@@ -9,6 +9,7 @@ import dev.koi.core.name.NodeName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedSet;
+import java.util.TreeSet;
 
 /**
  * Starts the units again that ran before a change which has been taken back. They then run without
@@ -22,16 +23,13 @@ record UnitReturn(RolloutTurn turn, RolloutRecord record, UnitTakeover takeover)
     List<String> outcomes = new ArrayList<>();
     for (RunningUnit unit : takeover.units()) {
       SortedSet<NodeName> doubtful = doubtfulNodes(unit.group());
-      if (!unit.masterOnly() || (doubtful.isEmpty() && hasAllRunners())) {
+      if (!unit.masterOnly() || doubtful.isEmpty()) {
         free.add(unit);
       } else {
         outcomes.add(
             ("%s is left stopped, because koi may still run it on %s. Once that node has the"
                     + " former revision and the unit runs nowhere, %s")
-                .formatted(
-                    unit.name(),
-                    doubtful.isEmpty() ? "an absent node" : doubtful.first(),
-                    unit.startAdvice()));
+                .formatted(unit.name(), doubtful.first(), unit.startAdvice()));
       }
     }
     if (outcomes.isEmpty() || hasWaited()) {
@@ -39,14 +37,9 @@ record UnitReturn(RolloutTurn turn, RolloutRecord record, UnitTakeover takeover)
     }
   }
 
-  /** A leader that has just started knows no runner that it has not heard. */
-  private boolean hasAllRunners() {
-    return turn.at.heard().peers().values().stream().filter(peer -> peer.card().runner()).count()
-        >= takeover.runners();
-  }
-
   private SortedSet<NodeName> doubtfulNodes(GroupName group) {
-    SortedSet<NodeName> names = turn.absentRunners(group);
+    SortedSet<NodeName> names = new TreeSet<>(takeover.runners());
+    turn.nodes.forEach(node -> names.remove(node.name()));
     turn.nodes.stream()
         .filter(node -> !isClear(node, group))
         .forEach(node -> names.add(node.name()));

@@ -1,5 +1,6 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import java.util.ArrayList;
@@ -13,15 +14,29 @@ import org.jspecify.annotations.Nullable;
  * The running units that a roll-out puts under koi. It is stored with the roll-out, because no node
  * can tell later where they ran.
  *
- * @param runners how many runners have checked the change
+ * @param runners those that have checked the change. No other runner gets it before the roll-out
+ *     has succeeded, so only these can have koi's copy of a unit
  * @param returning the change has been taken back, and the nodes now start these units again
  */
 public record UnitTakeover(
-    List<RunningUnit> units, List<FirstMaster> firstMasters, int runners, boolean returning) {
+    List<RunningUnit> units,
+    List<FirstMaster> firstMasters,
+    List<NodeName> runners,
+    boolean returning) {
 
   public UnitTakeover {
     units = List.copyOf(units);
     firstMasters = List.copyOf(firstMasters);
+    runners = List.copyOf(runners);
+  }
+
+  /** Whether this node was absent when the change was checked, and must not get it yet. */
+  static boolean leavesOut(Target target, Peer peer) {
+    UnitTakeover takeover = target.options().takeover();
+    return takeover != null
+        && target.mode() == Target.Mode.ROLL_OUT
+        && peer.card().runner()
+        && !takeover.runners.contains(peer.card().name());
   }
 
   /** The units that the nodes start for this target; null if it has another purpose. */
@@ -67,6 +82,17 @@ public record UnitTakeover(
     return units.stream()
         .filter(unit -> unit.masterOnly() && unit.group().equals(group))
         .map(RunningUnit::node);
+  }
+
+  /** What the user must know after a failure that is not taken back. */
+  List<String> recoveryAdvice() {
+    return units.stream()
+        .filter(RunningUnit::masterOnly)
+        .map(
+            unit ->
+                "%s may be stopped. To run it without koi again, run `koi config rollback`, and then %s"
+                    .formatted(unit.name(), unit.startAdviceAfterRemoval()))
+        .toList();
   }
 
   UnitTakeover startingAgain(List<RunningUnit> returned) {

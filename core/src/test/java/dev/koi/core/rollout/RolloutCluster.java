@@ -60,6 +60,8 @@ import java.util.stream.Stream;
  *   elected [stored]                     a new leader continues; with the faults as of begin
  *   finalize | drill ... | part ...      raises the level for drills; see {@link PlayedDrill}
  *   runs b,c | level N                   these nodes run the unit of web, which db is to get
+ *   runs b for-good                      a failure of that change is not taken back
+ *   failed                               it fails; then the cautions of the plans that follow it
  *   steps | health G | +MS
  * </pre>
  *
@@ -108,7 +110,8 @@ final class RolloutCluster {
       case "steps" -> steps().forEach(s -> said.add(s.state().word() + " " + words(s)));
       case "finalize" -> commit(new Change.LevelRaised(FeatureLevel.DRILLS));
       case "level" -> commit(new Change.LevelRaised(Integer.parseInt(w[1])));
-      case "runs" -> takeOver(some(w[1]).toList());
+      case "runs" -> takeOver(some(w[1]).toList(), !List.of(w).contains("for-good"));
+      case "failed" -> failForGood();
       case "drill" -> beginDrill(w);
       case "part" -> drill.direct(w);
       case "health" -> health(new GroupName(w[1]));
@@ -281,10 +284,13 @@ final class RolloutCluster {
     faults = PriorFault.observe(situation());
   }
 
-  private void takeOver(List<PlayedNode> runners) {
+  private void takeOver(List<PlayedNode> runners, boolean restores) {
     pass(TURN);
     Map<NodeId, NodePlan> plans = new TreeMap<>();
     for (PlayedNode node : nodes.values()) {
+      if (node.flags.contains("silent")) {
+        continue;
+      }
       var unit =
           new RunningUnit(
               Cast.DB, PlayedNode.WEB, new NodeName(node.name), List.of("web.service"), true);
@@ -302,8 +308,19 @@ final class RolloutCluster {
               runners.contains(node) ? List.of(unit) : List.of()));
     }
     TakeoverPlan plan = new TakeoverPlan(situation(), plans);
-    said.addAll(plan.cautions(RolloutOptions.DEFAULT, List.of()));
+    said.addAll(plan.cautions(RolloutOptions.DEFAULT, List.of(), restores));
     takeover = plan.toStore();
+  }
+
+  private void failForGood() {
+    var start =
+        new Rollout.Start(7, RolloutOptions.DEFAULT.takingOver(takeover), 1, null, null, null);
+    var revision = new Revision(1, 1, "b", 1, 1, null, null, "", null);
+    DefinitionLog log = DefinitionLog.EMPTY.begin(revision, start, false).failed("db failed");
+    said.add(log.rollout().failure());
+    Map<NodeId, NodePlan> plans = new TreeMap<>();
+    progress().forEach((id, progress) -> plans.put(id, progress.plan()));
+    said.addAll(new TakeoverPlan(situation(), plans).rollbackCautions(log));
   }
 
   private void beginDrill(String[] w) {

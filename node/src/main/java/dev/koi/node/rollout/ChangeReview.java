@@ -133,10 +133,11 @@ final class ChangeReview {
       error(preview.obstacle().words());
       return answer(ChangeAnswer.State.REFUSED, preview.steps(), List.of());
     }
-    new TakeoverPlan(at, plans)
-        .cautions(target.options(), declared)
-        .forEach(text -> note(warnings, null, "", NodePlan.CAUTION + text));
-    preview.cautions().forEach(text -> note(warnings, null, "", NodePlan.CAUTION + text));
+    TakeoverPlan takeover = new TakeoverPlan(at, plans);
+    boolean restores = log.restores(revision(), isTakenBackOnFailure());
+    takeover.cautions(target.options(), declared, restores).forEach(this::caution);
+    takeover.rollbackCautions(log).forEach(this::caution);
+    preview.cautions().forEach(this::caution);
     List<String> interruptions = new ArrayList<>(preview.interruptions());
     if (procedure.changesNothing(preview)) {
       return answer(ChangeAnswer.State.UNCHANGED, List.of(), List.of());
@@ -167,7 +168,7 @@ final class ChangeReview {
     for (Impact impact : answers) {
       if (impact.isCaution()) {
         warnings.remove(List.of("", DrillAdmission.interrupts(impact.text())));
-        note(warnings, null, "", NodePlan.CAUTION + impact.words());
+        caution(impact.words());
       }
     }
   }
@@ -289,6 +290,10 @@ final class ChangeReview {
       }
     }
     absent.forEach(node -> note(warnings, node.text(), "", "it is not heard, and " + later));
+  }
+
+  private void caution(String text) {
+    note(warnings, null, "", NodePlan.CAUTION + text);
   }
 
   private void error(String text) {
