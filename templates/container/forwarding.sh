@@ -9,10 +9,15 @@ RESTORE_ATTEMPTS=3
 has_rules() {
   local rules PATH=$PATH:/usr/sbin:/sbin
   if [[ $1 == nft ]]; then
-    rules=$(LC_ALL=C timeout 5 nft list table inet netavark 2>&1) || [[ $rules == 'Error: No such file'* ]]
+    rules=$(LC_ALL=C timeout 5 nft list table inet netavark 2>&1)
   else
     rules=$(timeout 5 iptables-save -t nat 2>&1)
-  fi || return 2
+  fi
+  case $? in
+    0) ;;
+    127) return 1 ;; # Podman cannot have used a program that is missing
+    *) [[ $rules == 'Error: No such file'* ]] && return 1 || return 2 ;;
+  esac
   # The kernel's file has each IPv4 address of the container in the line before "host LOCAL".
   awk 'FILENAME != "-" { if (/host LOCAL/ && last !~ /^127\./) own[last]; last = $2; next }
     tolower($0) ~ /dnat/ { for (address in own) if (index($0, " " address ":")) found = 1 }
@@ -23,18 +28,37 @@ publishes_ports() {
   [[ $'\n'${KOI_SETTINGS:-} == *$'\npublish.'* ]]
 }
 
-# Records which program shows the rules. Some networks, such as macvlan, have none that could be lost.
+# Records which program shows the rules, if one does. Ends as has_rules.
 find_rules() {
-  local program
-  for program in nft iptables none; do
-    [[ $program != none ]] && has_rules "$program" && break
+  local program code=1
+  for program in nft iptables; do
+    has_rules "$program"
+    case $? in
+      0) write_state "forwarding.$server_pid" "$program 0"; return 0 ;;
+      2) code=2 ;;
+    esac
   done
-  write_state "forwarding.$server_pid" "$program 0"
+  return "$code"
+}
+
+# Some networks, such as macvlan, have no rules that could be lost. Only a reload tells that from a loss.
+find_or_restore_rules() {
+  local output
+  find_rules
+  [[ $? == 1 ]] || return
+  output=$(engine network reload "$NAME" 2>&1) || [[ $output == *'invalid network mode'* ]] || return
+  find_rules
+  case $? in
+    0) touch "$STATE_FOLDER/forwarding.restored" ;;
+    1) write_state "forwarding.$server_pid" "none 0" ;;
+  esac
 }
 
 check_forwarding() {
   local program failures pending output cause="Podman has not added them"
-  read -r program failures pending <"$STATE_FOLDER/forwarding.$server_pid" || { find_rules; return; }
+  read -r program failures pending <"$STATE_FOLDER/forwarding.$server_pid" ||
+    { find_or_restore_rules; return; }
+  [[ $program != none ]] || return 0
   has_rules "$program"
   case $? in
     0) [[ -z $pending ]] && return ;;

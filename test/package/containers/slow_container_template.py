@@ -102,7 +102,8 @@ class TemplateTest(EngineCase):
         self.assertEqual("1000\n", self.inside("id -u"))
         self.master().run("test ! -e /run/hurt")
         losses = json.loads(self.a.run("koi simulate --all -o json"))
-        (impact,) = losses["impacts"]
+        impact, root = losses["impacts"]
+        self.assertEqual("unknown", root["kind"])
         self.assertIn("would lose the files of the local volume /srv", impact["text"])
         self.assertIn("Data that koi does not replicate is at risk", losses["summary"])
 
