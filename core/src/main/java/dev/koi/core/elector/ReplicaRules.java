@@ -80,6 +80,7 @@ final class ReplicaRules {
     Candidates fitness = new Candidates(at);
     List<Replica> candidates = new ArrayList<>();
     Set<Replica> lastResort = new TreeSet<>();
+    Set<Replica> unusable = new TreeSet<>();
     // A node that clients can use is worth no further lost write.
     boolean losesNothing = replicas.lagLimit() == null && !group.acceptsLoss();
     for (Peer peer : placement.rankApartFromData(name)) {
@@ -88,9 +89,11 @@ final class ReplicaRules {
         candidates.add(node);
       }
       if (fitness.fitnessApartFromData(peer, name) instanceof Fitness.NotTaken
-          || placement.isUnprepared(name, peer)
-          || (losesNothing && Placement.isUnusable(name, peer))) {
+          || placement.isUnprepared(name, peer)) {
         lastResort.add(node);
+      }
+      if (losesNothing && Placement.isUnusable(name, peer)) {
+        unusable.add(node);
       }
     }
     Moment since = timers.decidable() == null ? at.now() : timers.decidable();
@@ -122,6 +125,7 @@ final class ReplicaRules {
             replicas.heard(),
             candidates,
             lastResort,
+            unusable,
             target,
             group.acceptsLoss(),
             replicas.lagLimit(),

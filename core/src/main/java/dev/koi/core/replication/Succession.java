@@ -17,8 +17,10 @@ import org.jspecify.annotations.Nullable;
  *
  * @param candidates the replicas that could be master apart from their data, in the order of
  *     placement
- * @param lastResort those of them that are drained, were not prepared or could serve no client, or
- *     did not take their last grant and would be chosen for ever
+ * @param lastResort those of them that are drained or were not prepared, or did not take their last
+ *     grant and would be chosen for ever
+ * @param unusable those of them that could serve no client. That may pass, while a version that the
+ *     standbys cannot follow stays (SAFETY Q11)
  * @param target whom an administrator named, if that node is a heard replica
  * @param acceptsLoss whether {@code --accept-data-loss} was given
  * @param lagLimit with the last known position of the master; null unless replication is
@@ -31,6 +33,7 @@ public record Succession(
     HeardReplicas heard,
     List<Replica> candidates,
     Set<Replica> lastResort,
+    Set<Replica> unusable,
     @Nullable Replica target,
     boolean acceptsLoss,
     @Nullable LagLimit lagLimit,
@@ -44,7 +47,7 @@ public record Succession(
       Set<Replica> lastResort,
       @Nullable Replica target,
       boolean acceptsLoss) {
-    this(survey, heard, candidates, lastResort, target, acceptsLoss, null, Set.of());
+    this(survey, heard, candidates, lastResort, Set.of(), target, acceptsLoss, null, Set.of());
   }
 
   /**
@@ -162,6 +165,7 @@ public record Succession(
     Comparator<Replica> order =
         Comparator.comparing(this::isNearby)
             .thenComparing(this::olderStandbys, Comparator.reverseOrder())
+            .thenComparing(node -> !unusable.contains(node))
             .thenComparing(byPosition());
     Replica best = best(node -> survey.asCandidate(node) instanceof Condition.Usable, order);
     if (best != null) {
@@ -210,9 +214,10 @@ public record Succession(
     if (!isNearby(node)) {
       return PassedOver.Cause.DISTANT;
     }
-    return olderStandbys(node) > olderStandbys(chosen)
-        ? PassedOver.Cause.NEWER_VERSION
-        : PassedOver.Cause.MUST_RECOVER;
+    if (olderStandbys(node) > olderStandbys(chosen)) {
+      return PassedOver.Cause.NEWER_VERSION;
+    }
+    return unusable.contains(node) ? PassedOver.Cause.LAST_RESORT : PassedOver.Cause.MUST_RECOVER;
   }
 
   /** The last master, if it is a candidate that must recover, and standbys have its writes too. */
@@ -243,7 +248,8 @@ public record Succession(
             .toList();
     return standbys.stream()
         .filter(node -> survey.asCandidate(node) instanceof Condition.Usable)
-        .filter(node -> !lastResort.contains(node) && olderStandbys(node) <= olderStandbys(master))
+        .filter(node -> !lastResort.contains(node) && !unusable.contains(node))
+        .filter(node -> olderStandbys(node) <= olderStandbys(master))
         .filter(node -> finalAnswer(node).backlog() < finalAnswer(master).backlog())
         .filter(node -> takesWrites(node, standbys))
         .toList();

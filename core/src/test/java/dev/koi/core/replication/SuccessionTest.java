@@ -23,7 +23,8 @@ import org.junit.jupiter.params.provider.CsvSource;
  * is {@code b=20}, {@code b=?} while it is pending, or {@code b=!20} if {@code position} failed on
  * a node that had reached 20. {@code @1} is another lineage than 2, and {@code -} before the name
  * means that the node is not ready. {@code ~9} is a backlog, and {@code v2} a version. {@code *}
- * marks a replica that reports lost data. The other members are silent.
+ * marks a replica that reports lost data, and {@code %} one that could serve no client. The other
+ * members are silent.
  */
 class SuccessionTest {
 
@@ -41,6 +42,8 @@ class SuccessionTest {
           b=30~2 c=30~9 | 0    | b at 30
           b=30~9 c=29   | 0    | b at 30
           b=30v2 c=30v1 | 0    | c at 30
+          b=30v2 c=30v1% | 0   | c at 30
+          b=30v1% c=30v1 | 0   | c at 30
           b=30v2 c=29v1 | 0    | b at 30
           b=30v2 c=30   | 0    | b at 30
           a=31v2 b=30v1 c=30v1 | 0 | b at 30
@@ -143,8 +146,12 @@ class SuccessionTest {
       String names, String answers, Replica target, boolean force, long waited) {
     SortedMap<Replica, ReplicaReport> reports = new TreeMap<>();
     List<Replica> ready = new ArrayList<>();
+    Set<Replica> unusable = new TreeSet<>();
     for (String word : answers.split(" ", -1)) {
-      String[] pair = word.replace("-", "").split("=", 2);
+      String[] pair = word.replaceAll("[-%]", "").split("=", 2);
+      if (word.endsWith("%")) {
+        unusable.add(replica(pair[0]));
+      }
       reports.put(replica(pair[0]), report(pair[1]));
       if (!word.startsWith("-")) {
         ready.add(replica(pair[0]));
@@ -153,7 +160,7 @@ class SuccessionTest {
     HeardReplicas heard = new HeardReplicas(reports, new TreeSet<>(), new TreeMap<>());
     Survey survey = Survey.of(names.isEmpty() ? null : set(names), VACANCY, heard, new TreeMap<>());
     return describe(
-        new Succession(survey, heard, ready, Set.of(), target, force)
+        new Succession(survey, heard, ready, Set.of(), unusable, target, force, null, Set.of())
             .decide(Duration.ofMillis(waited)));
   }
 
