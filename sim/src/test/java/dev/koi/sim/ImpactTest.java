@@ -2,6 +2,8 @@ package dev.koi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.cli.render.Look;
+import dev.koi.cli.render.SimulationText;
 import dev.koi.core.drill.Drill;
 import dev.koi.core.impact.Impact;
 import dev.koi.core.impact.ImpactQuestion;
@@ -23,6 +25,7 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.SimulationView;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -102,7 +105,9 @@ class ImpactTest {
 
     probes.refusing.add(master);
     SimulationView killed = simulate(LossForecastTest.kill(master), 1);
-    assertThat(killed.warnings()).contains(loss + ".");
+    assertThat(killed.warnings()).noneMatch(warning -> warning.contains(loss));
+    assertThat(SimulationText.render(killed, Look.plain(Instant.EPOCH)))
+        .containsIgnoringWhitespaces("! " + loss + ".");
     assertThat(killed.losses().getFirst().otherData()).isEqualTo("at risk");
     assertThat(killed.reboot().safe()).as("--check keeps its exit code").isTrue();
     assertThat(simulate(LossForecastTest.ALL, 1).summary())

@@ -24,6 +24,7 @@ public final class SimulationText {
     }
     moves.appendAsSection(out, look);
     out.append('\n');
+    view.impacts().forEach(impact -> WhyText.paragraph(out, "! ", impact.text() + ".", look));
     view.warnings().forEach(warning -> WhyText.paragraph(out, "! ", warning, look));
     return out.append("Nothing was changed.\n").toString();
   }

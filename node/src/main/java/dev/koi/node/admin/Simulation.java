@@ -391,7 +391,7 @@ final class Simulation {
 
   private Response view(
       String summary, List<LossView> lost, SimulationView.@Nullable Reboot reboot) {
-    List<String> all = new ArrayList<>(SimulatedImpacts.sentences(impacts));
+    List<String> all = new ArrayList<>();
     ofGroups.forEach((text, groups) -> all.add(text.formatted(GroupNames.list(groups))));
     all.addAll(warnings);
     return Response.simulate(

@@ -260,12 +260,13 @@ async function preview(title, action, scope) {
       move.to ?? "none",
       move.why,
     ]);
+    const warnings = [...(simulation.impacts ?? []).map(({ text }) => `${text}.`), ...simulation.warnings];
     body.append(
       element("p", {}, ...message(simulation.summary)),
       element(
         "ul",
         { class: "blockers" },
-        ...simulation.warnings.map((text) => problemItem({ text, next: null, commands: commandsIn(text) })),
+        ...warnings.map((text) => problemItem({ text, next: null, commands: commandsIn(text) })),
       ),
       moves.length ? table(["Group", "From", "To", "Why"], moves) : "",
     );

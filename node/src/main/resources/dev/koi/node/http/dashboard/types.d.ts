@@ -106,6 +106,7 @@ interface Simulation {
   losses: Loss[];
   summary: string;
   warnings: string[];
+  impacts?: { text: string }[];
   moves: { group: string; from: string | null; to: string | null; why: string }[];
 }
 interface Explanation {
