@@ -4,12 +4,14 @@ import dev.koi.core.failover.Cause;
 import dev.koi.core.failover.FailoverHistory;
 import dev.koi.core.message.Failover;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.ServiceName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,7 +45,11 @@ public record RepeatedFailures(
 
   /** Of all groups. Failures that are {@code memory} or more apart are unrelated. */
   public static List<RepeatedFailures> find(
-      FailoverHistory history, DefinitionLog log, Duration memory, Instant now) {
+      FailoverHistory history,
+      DefinitionLog log,
+      BiPredicate<GroupName, ServiceName> hasService,
+      Duration memory,
+      Instant now) {
     SortedMap<GroupName, List<Failover>> series = new TreeMap<>();
     for (Failover entry : history.entries()) {
       if (entry.cause().equals(Cause.SERVICE_FAILED.word()) && entry.by() == null) {
@@ -57,7 +63,7 @@ public record RepeatedFailures(
     List<RepeatedFailures> found = new ArrayList<>();
     series.forEach(
         (group, failures) -> {
-          if (failures.size() < MIN_FAILURES || mayBeRepaired(failures, log)) {
+          if (failures.size() < MIN_FAILURES || mayBeRepaired(failures, log, hasService)) {
             return;
           }
           Duration quiet = quiet(failures, memory);
@@ -74,16 +80,28 @@ public record RepeatedFailures(
     return Duration.between(one, other).abs();
   }
 
-  private static boolean mayBeRepaired(List<Failover> failures, DefinitionLog log) {
-    long failed = failures.get(MIN_SINCE_REVISION - 1).began().toEpochMilli();
+  private static boolean mayBeRepaired(
+      List<Failover> failures, DefinitionLog log, BiPredicate<GroupName, ServiceName> hasService) {
+    Failover failure = failures.get(MIN_SINCE_REVISION - 1);
+    long failed = failure.began().toEpochMilli();
     Rollout latest = log.rollout();
     // A repair outside the definition, such as a new package, ends with a restart.
     boolean restarted =
         latest != null
+            && latest.operation() != null
             && log.procedure().step() == ServiceChange.Kind.RESTART
-            && failed < latest.startedMillis();
+            && failed < latest.startedMillis()
+            && actsOn(latest.operation(), failure.group(), hasService);
     return restarted
         || (!log.revisions().isEmpty() && failed < log.revisions().getFirst().timeMillis());
+  }
+
+  /** An operation that names its service needs no group. */
+  private static boolean actsOn(
+      Operation operation, GroupName group, BiPredicate<GroupName, ServiceName> hasService) {
+    return operation.group() == null
+        ? operation.service() != null && hasService.test(group, operation.service())
+        : operation.group().equals(group);
   }
 
   private static Duration quiet(List<Failover> failures, Duration memory) {

@@ -12,6 +12,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** All times are seconds. */
 class RepeatedFailuresTest {
@@ -54,7 +56,12 @@ class RepeatedFailuresTest {
   }
 
   private List<RepeatedFailures> at(long time) {
-    return RepeatedFailures.find(history, log, Duration.ofMinutes(30), Instant.ofEpochSecond(time));
+    return RepeatedFailures.find(
+        history,
+        log,
+        (group, service) -> group.text().equals("web") && service.text().equals("shop"),
+        Duration.ofMinutes(30),
+        Instant.ofEpochSecond(time));
   }
 
   @Test
@@ -139,5 +146,17 @@ class RepeatedFailuresTest {
     assertThat(at(46)).isEmpty();
     crash(50, 60);
     assertThat(at(61)).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"mail, , 1", "shop, db, 1", "shop, web, 0"})
+  void aRestartEndsItOnlyInItsGroup(String service, String group, int remaining) {
+    crash(20, 30, 40);
+    GroupName named = group == null ? null : new GroupName(group);
+    log =
+        log.begin(
+            Operation.of(Operation.Verb.RESTART, new ServiceName(service), named, null),
+            new Rollout.Start(1, RolloutOptions.DEFAULT, 45_000, null, null, null));
+    assertThat(at(46)).hasSize(remaining);
   }
 }

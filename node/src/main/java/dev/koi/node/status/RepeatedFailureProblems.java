@@ -1,5 +1,7 @@
 package dev.koi.node.status;
 
+import dev.koi.core.name.GroupName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.problem.Finding;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.rollout.DefinitionLog;
@@ -38,11 +40,20 @@ record RepeatedFailureProblems(
 
   private Stream<RepeatedFailures> find(Assessment.Facts facts) {
     Duration memory = cluster.self().configuration().time().failcountReset();
-    return RepeatedFailures.find(failovers.assembled(), log.get(), memory, clock.wall()).stream()
+    return RepeatedFailures.find(
+            failovers.assembled(), log.get(), this::hasService, memory, clock.wall())
+        .stream()
         .filter(
             each ->
                 facts.groups().contains(each.group())
                     && Groups.needsMaster(facts.agreed(), each.group()));
+  }
+
+  private boolean hasService(GroupName group, ServiceName service) {
+    return cluster.heard().peers().values().stream()
+        .flatMap(peer -> Stream.ofNullable(peer.group(group)))
+        .flatMap(report -> report.services().stream())
+        .anyMatch(each -> each.name().equals(service));
   }
 
   private static Finding finding(RepeatedFailures found) {
