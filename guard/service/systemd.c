@@ -3,6 +3,7 @@
  */
 #define _GNU_SOURCE
 #include <inttypes.h>
+#include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,6 +17,8 @@
 /* With a short RestartSec= a check seldom sees the pause between two runs. So a unit also fails its checks
    during the first seconds of a run, once systemd has restarted it this often. */
 enum { LOOP_RESTARTS = 3, LOOP_SECONDS = 10 };
+
+enum { MAX_LINE = 200 }; /* koi shows no more of a line */
 
 static struct units units;
 
@@ -31,10 +34,25 @@ static void report_problem(const struct unit *unit, const char *state) {
   printf("KOI_ADVICE See `systemctl status %s` on that node\n", unit->name);
 }
 
+/* It quotes no line of the unit's log, because not everyone who reads the status may read that. */
+static void report_end(const struct unit *unit, const char *verb, const char *sequel) {
+  char how[32] = "", text[2 * UNIT_NAME_SIZE], log[2 * UNIT_NAME_SIZE];
+  const char *kind = unit->end_code == CLD_EXITED ? "status" : "signal";
+  if (unit->end_status != 0) snprintf(how, sizeof how, ", %s %d", kind, unit->end_status);
+  int length = snprintf(text, sizeof text, "unit %s has %s (%s%s)%s; see ", unit->name, verb, unit->result,
+      how, sequel);
+  /* The second field is that of systemd's own lines, which say why a program could not be run. */
+  length += snprintf(log, sizeof log, "`journalctl _SYSTEMD_INVOCATION_ID=%s + INVOCATION_ID=%s`", unit->run,
+      unit->run);
+  if (length > MAX_LINE) snprintf(log, sizeof log, "`journalctl _SYSTEMD_INVOCATION_ID=%s`", unit->run);
+  if (unit->run[0] == 0) snprintf(log, sizeof log, "`journalctl -u %s`", unit->name);
+  fprintf(stderr, "%s%s\n", text, log);
+}
+
 /* A restart by hand must not move the group, so a unit on its way up or down is a problem and no failure. */
 static int check_running(const struct unit *unit) {
   if (awaits_restart(unit)) {
-    fprintf(stderr, "unit %s has ended (%s), and systemd is about to restart it\n", unit->name, unit->result);
+    report_end(unit, "ended", ", and systemd is about to restart it");
     return STATE_FAILED;
   }
   if (is_in_restart_loop(unit)) {
@@ -68,7 +86,7 @@ static int unit_state(const char *name, bool expected) {
     fprintf(stderr, "unit %s cannot be started: it is %s\n", name, unit->load);
     return STATE_UNAVAILABLE;
   }
-  if (strcmp(unit->active, "failed") == 0) fprintf(stderr, "unit %s has failed (%s)\n", name, unit->result);
+  if (strcmp(unit->active, "failed") == 0) report_end(unit, "failed", "");
   else if (expected) fprintf(stderr, "unit %s is inactive\n", name);
   return STATE_STOPPED;
 }
@@ -82,7 +100,11 @@ static int start_with_triggers(const char *name) {
     int code = wanted ? start_unit(unit->name) : 0;
     if (code != 0) return code;
   }
-  return start_unit(name);
+  int code = start_unit(name);
+  if (code != 0 && show_unit(units.items) == 0 && strcmp(units.items[0].active, "failed") == 0) {
+    report_end(units.items, "failed", "");
+  }
+  return code;
 }
 
 static void permit(const char *name, const char *role) {

@@ -286,10 +286,21 @@ rotate_log() {
   find server.log -size +10M -exec mv -f {} server.log.1 \; 2>/dev/null
 }
 
+# first_error OFFSET: of the log from that byte on. Up to 7.0, Redis marks its greeting as it does errors.
+# A fault in the configuration has no mark, and is named in the last line.
+first_error() {
+  tail -c "+$(($1 + 1))" server.log | awk '
+    /WARNING|oO0Oo| version=|Configuration loaded|Server initialized|maxclients|open files/ { next }
+    NF { last = $0 }
+    $6 == "#" { last = substr($0, index($0, "#") + 2); exit }
+    END { sub(/\.$/, "", last); print last == "" ? "it logged no error" : substr(last, 1, 110) }'
+}
+
 launch_server() {
-  local pid
+  local pid earlier
   write_config || fail "Cannot write $REDIS_DATA/koi.conf."
   rotate_log
+  earlier=$(stat -c %s server.log 2>/dev/null) || earlier=0
   # Paths are arguments, so that they need no quoting.
   setsid "$REDIS_SERVER" ./koi.conf --dir "$REDIS_DATA" --logfile "$REDIS_DATA/server.log" \
     --syslog-ident "$MARKER" </dev/null >>server.log 2>&1 &
@@ -301,7 +312,7 @@ launch_server() {
       ! tail -n 2 server.log | grep -q 'Bad file format reading the append only file' ||
         fail "An append-only file is damaged. If another node is master, run" \
           "\`koi replica reinit $KOI_NODE --group ${KOI_GROUP-}\`. Otherwise see $REDIS_DATA/server.log."
-      fail "The server exited while it started. See $REDIS_DATA/server.log."
+      fail "The server exited while it started: $(first_error "$earlier"). See $REDIS_DATA/server.log."
     fi
     report_progress
     sleep 0.05

@@ -170,6 +170,31 @@ class ExitCodesTest(ServiceCase):
         }
         self.assertEqual(wanted, found)
 
+    def test_a_failed_unit_names_its_exit_and_the_log_of_that_run(self):
+        def last_line(verb, shown, name="a.service"):
+            self.script("systemctl", '[ "$1" = show ] || exit 1; printf "%s\\n" LoadState=loaded $SHOWN')
+            words = ("service", verb, "1000", "-", "-", "systemd", name)
+            return self.run_guard(*words, PATH=str(self.folder), SHOWN=shown).stderr.splitlines()[-1]
+
+        run = "0123456789abcdef" * 2
+        log = f"see `journalctl _SYSTEMD_INVOCATION_ID={run} + INVOCATION_ID={run}`"
+        exited = f"ActiveState=failed Result=exit-code ExecMainCode=1 ExecMainStatus=3 InvocationID={run}"
+        for verb in ("monitor", "start"):
+            self.assertEqual(
+                f"unit a.service has failed (exit-code, status 3); {log}", last_line(verb, exited)
+            )
+        killed = "ActiveState=activating SubState=auto-restart Result=signal ExecMainCode=2 ExecMainStatus=9"
+        self.assertEqual(
+            "unit a.service has ended (signal, signal 9), and systemd is about to restart it;"
+            " see `journalctl -u a.service`",
+            last_line("monitor", killed),
+        )
+        self.assertEqual(
+            "unit a.service has failed (timeout); see `journalctl -u a.service`",
+            last_line("monitor", "ActiveState=failed Result=timeout ExecMainCode=1 ExecMainStatus=0"),
+        )
+        self.assertLessEqual(len(last_line("monitor", exited, "a" * 60 + ".service")), 200)
+
 
 if __name__ == "__main__":
     unittest.main()

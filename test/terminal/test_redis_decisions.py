@@ -4,6 +4,7 @@ cluster/redis tests the same scripts with real servers.
 """
 
 import os
+import shutil
 import subprocess
 import tempfile
 import unittest
@@ -118,3 +119,15 @@ class RedisDecisionsTest(unittest.TestCase):
             return "expires" in files
 
         self.assert_table(COPIES, expires)
+
+    @unittest.skipUnless(shutil.which("redis-server"), "needs redis-server")
+    def test_a_failed_start_names_its_first_error(self):
+        script = """KOI_NODE=a KOI_GROUP=db KOI_SERVICE=redis REDIS_SERVER=redis-server REDIS_PORT=0
+            . "$TEMPLATES/redis/instance.sh"
+            write_config() { printf 'port 0\\nunixsocket socket\\n%s\\n' "$setting" >koi.conf; }
+            read_info() { false; }; report_progress() { :; }; refuse_taken_port() { :; }
+            echo '1:M 01 Jan 2020 00:00:00.000 # An earlier error' >server.log; echo no-snapshot >dump.rdb
+            (launch_server) 2>&1 | tail -n 1"""
+        for setting, cause in (("", "Wrong signature"), ("no-such hidden", "Bad directive")):
+            said = self.decide(f"setting='{setting}'; {script}", None)
+            self.assertRegex(said, f"^The server exited while it started: {cause}.* See /.*/server.log")

@@ -166,7 +166,8 @@ final class ServiceProblems {
               ProblemKind.SERVICE_FAILED,
               GroupNames.prefix(group.group()) + failure(service),
               node,
-              "fix the cause; koi retries by itself unless service.auto_recover limits that, or at once with"
+              "fix the cause, for which `journalctl -u koinode` there has the whole output; koi retries by"
+                  + " itself unless service.auto_recover limits that, or at once with"
                   + " 'koi recover " + node + GroupNames.option(group.group()) + "'")
                       .ofService(service.name()));
     } else if (group.held() != null && service.action() == Action.DEMOTE) {

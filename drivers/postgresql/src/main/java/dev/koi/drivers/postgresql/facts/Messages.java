@@ -23,7 +23,18 @@ public final class Messages {
           "(?:^\\w+: error: |ERROR: (?=\\[)|(?:ERROR|FATAL|PANIC):  "
               + "(?!the database system is|terminating .* due to administrator))(.*)");
 
+  /** Nor is a standby's receiver, which fails for as long as the master is away. */
+  private static final Pattern START_ERROR =
+      Pattern.compile(
+          "(?:ERROR|FATAL|PANIC):  (?!the database system is|terminating .* due to administrator"
+              + "|.*could not connect to the primary|.* WAL stream|requested WAL segment)(.*)");
+
   private Messages() {}
+
+  /** An empty log for one start of the server. */
+  public static ProgramLog newStartLog() {
+    return new ProgramLog(START_ERROR);
+  }
 
   /** An empty log for the server, its tools or pgBackRest. */
   public static ProgramLog newLog() {
@@ -75,7 +86,8 @@ public final class Messages {
         .filter(cause -> before.size() < log.size() && !cause.isEmpty());
   }
 
-  private static List<String> sinceStart(List<String> log) {
+  /** The lines of the server that started last. */
+  public static List<String> sinceStart(List<String> log) {
     return log.reversed().stream()
         .takeWhile(line -> !line.contains("starting PostgreSQL"))
         .toList()

@@ -4,6 +4,8 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.FailureLogs;
+import dev.koi.drivers.kit.policy.ProgramLog;
 import dev.koi.drivers.postgresql.facts.Messages;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -35,12 +37,7 @@ public record ServerLog(Instance pg) {
   /** koi shows only the last line, so that one has the server's last error. */
   public Failure failure(String message) {
     List<String> log = Disk.tail(file(), 30);
-    log.reversed().stream()
-        .filter(line -> Text.containsAny(line, "FATAL", "PANIC", "ERROR", "DETAIL", "HINT"))
-        .limit(4)
-        .toList()
-        .reversed()
-        .forEach(pg.out()::line);
+    printLastErrors(log);
     String cause = Messages.lastError(log);
     return new Failure(
         message
@@ -48,6 +45,33 @@ public record ServerLog(Instance pg) {
             + " See "
             + file()
             + ".");
+  }
+
+  private void printLastErrors(List<String> log) {
+    log.reversed().stream()
+        .filter(line -> Text.containsAny(line, "FATAL", "PANIC", "ERROR", "DETAIL", "HINT"))
+        .limit(4)
+        .toList()
+        .reversed()
+        .forEach(pg.out()::line);
+  }
+
+  /** Where the output of the next start will begin. */
+  long outputBytes() {
+    return output().toFile().length();
+  }
+
+  /**
+   * Names the first error of the start that began at this byte of the output, and keeps its log.
+   */
+  Failure failedStart(long begin) {
+    ProgramLog log = FailureLogs.read(output(), begin, Messages.newStartLog());
+    Path file = file();
+    if (!file.equals(output())) {
+      Messages.sinceStart(Disk.tail(file, Integer.MAX_VALUE)).forEach(log::add);
+    }
+    printLastErrors(Text.lines(log.text()));
+    return new Failure("PostgreSQL did not start: " + pg.failureLogs().keep("postgres", log));
   }
 
   /** The answer to a query that must succeed. */

@@ -110,11 +110,14 @@ public final class Starter {
         new WalScanner(pg, control).removeUnusedTimelines();
       }
     }
+    ServerLog log = new ServerLog(pg);
+    long begin = log.outputBytes();
     if (!launch(restoreCommand, List.of())) {
       List<String> limits = raisedLimits();
-      if (limits.isEmpty() || !launch(restoreCommand, limits)) {
-        throw new ServerLog(pg).failure("PostgreSQL did not start.");
+      if (limits.isEmpty()) {
+        throw log.failedStart(begin);
       }
+      requireLaunch(restoreCommand, limits);
     }
   }
 
@@ -125,8 +128,14 @@ public final class Starter {
   public void restartWithConfiguredLimits() {
     server.stopFast(Duration.ofMinutes(1));
     pg.clear(Marker.FETCHING);
-    if (!launch("", List.of("hot_standby=off"))) {
-      throw new ServerLog(pg).failure("PostgreSQL did not start.");
+    requireLaunch("", List.of("hot_standby=off"));
+  }
+
+  private void requireLaunch(String restoreCommand, List<String> more) {
+    ServerLog log = new ServerLog(pg);
+    long begin = log.outputBytes();
+    if (!launch(restoreCommand, more)) {
+      throw log.failedStart(begin);
     }
   }
 

@@ -44,6 +44,27 @@ class FilesTest {
   }
 
   @Test
+  void aFailedStartNamesItsOwnFirstError() {
+    ServerLog log = new ServerLog(instance());
+    Path output = write("data.koi/server.log", "LOG:  starting PostgreSQL\nFATAL:  earlier\n");
+    long begin = log.outputBytes();
+    String run =
+        "FATAL:  the database system is starting up\n"
+            + "FATAL:  could not connect to the primary server: refused\n"
+            + "FATAL:  first\n"
+            + "PANIC:  later\n".repeat(40);
+    Disk.append(output, run);
+    Path kept = folder.resolve("data.koi/failed/postgres.log");
+    String expected = "PostgreSQL did not start: first (see " + kept + ")";
+    assertThat(log.failedStart(begin).text()).isEqualTo(expected);
+    assertThat(kept).hasContent(run);
+
+    write("data/log/Mon.log", "FATAL:  earlier\nLOG:  starting PostgreSQL\n" + run);
+    write("data/current_logfiles", "stderr log/Mon.log\n");
+    assertThat(log.failedStart(log.outputBytes()).text()).isEqualTo(expected);
+  }
+
+  @Test
   void aLimitSparesACopyThatIsInUseOrRenamedOrTheOnlyOne() throws IOException {
     Path open = write("data.old-20200101T000000Z/koi_expires", "");
     Path surplus = write("data.old-20210101T000000Z/koi_expires", "");
