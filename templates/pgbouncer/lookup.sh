@@ -35,23 +35,47 @@ direct_to() {
   load_files -c "SET conffile = '${STATE_FOLDER//\'/\'\'}/koi_server_$1.ini'"
 }
 
-# Ends the transactions that direct_to has left on the former master. No time-out would do so while that is
-# frozen, because its kernel still acknowledges. Before version 1.24 clients have no id, and there is only
-# KILL, which ends all clients of a database and pauses it.
-leave_former_master() {
+# plan_leaving ADDRESSES: prints the commands that end the transactions on servers other than these. Before
+# version 1.24 clients have no id, and there is only KILL, which ends all clients of a database and pauses
+# it. A line "-- ADDRESS" then names each such server.
+plan_leaving() {
   console -P tuples_only=off -F $'\037' -c 'SHOW SERVERS' -c 'SHOW CLIENTS' -c 'SHOW DATABASES' |
-    awk -F '\037' '
+    awk -F '\037' -v addresses=" ${1//$'\n'/ } " '
       $1 == "type" && $2 == "user" || $1 == "name" && $2 == "host" { split($0, columns); next }
       { split("", row); for (i = 1; i <= NF; i++) row[columns[i]] = $i }
-      row["type"] == "S" && row["state"] == "active" && row["close_needed"] == 1 { stale[row["link"]] }
+      row["type"] == "S" && row["state"] == "active" && row["close_needed"] == 1 &&
+        !index(addresses, " " row["addr"] " ") { stale[row["link"]] = row["addr"] }
       row["type"] == "C" && row["ptr"] in stale {
-        if ("id" in row) print "KILL_CLIENT " row["id"] ";"; else databases[row["database"]]
+        if ("id" in row) { print "KILL_CLIENT " row["id"] ";"; next }
+        databases[row["database"]]
+        if (!named[stale[row["ptr"]]]++) print "-- " stale[row["ptr"]]
       }
       row["name"] in databases {
         gsub(/"/, "\"\"", row["name"])
         print "KILL \"" row["name"] "\";"
         if (row["paused"] == 0) print "RESUME \"" row["name"] "\";"
-      }' | console -v ON_ERROR_STOP=0 >/dev/null
+      }'
+}
+
+accepts_connections() {
+  # shellcheck disable=SC2016 # the inner shell expands them
+  timeout 1 bash -c ': <"/dev/tcp/$1/$2"' bash "$1" "$server_port" 2>/dev/null
+}
+
+# Ends the transactions that are left on a former master, once for each new one. No time-out would do so
+# while that is frozen, because its kernel still acknowledges. Links to a lost machine end by themselves
+# within twice tcp_user_timeout, so KILL waits for that unless the kernel answers.
+leave_former_master() {
+  local host=${servers[master]} addresses plan former end=$((SECONDS + 11))
+  [[ ! -e $STATE_FOLDER/followed || $(<"$STATE_FOLDER/followed") != "$host" ]] || return 0
+  addresses=$(timeout 2 getent ahosts "$host") || [[ $host =~ :|^[0-9.]+$ ]] || return 0
+  while plan=$(plan_leaving "$host $addresses") && [[ $plan == '-- '* ]] && ((SECONDS < end)); do
+    read -r _ former <<<"$plan"
+    ! accepts_connections "$former" || break
+    sleep 0.5
+  done
+  [[ -z $plan ]] || grep -v '^-- ' <<<"$plan" | console -v ON_ERROR_STOP=0 >/dev/null
+  echo "$host" >"$STATE_FOLDER/followed"
 }
 
 # follow_name HOST: PgBouncer resolves a name only for a new connection, so after a change of the address its

@@ -237,6 +237,24 @@ class PoolersTest(ScriptsCase):
     def test_the_lookup_ends_transactions_on_a_frozen_master(self):
         self.check_frozen_master_is_left(lambda: self.template("status"))
 
+    def test_idle_clients_stay_while_the_former_masters_kernel_is_silent(self):
+        self.start_template()
+        self.template("status")
+        busy, idle = self.connect(), self.connect()
+        busy.query("BEGIN")
+        with ThreadPoolExecutor() as threads, self.frozen_master():
+            # With a full backlog, the kernel ignores new connections as a lost machine does.
+            with contextlib.suppress(TimeoutError):
+                while True:
+                    socket.create_connection((self.a.address, self.a.port), 0.5).close()
+            waiting = threads.submit(busy.query, "SELECT 1")
+            self.b.position()
+            self.b.promote(2)
+            self.prepare("resume", 0, self.b)
+            self.assertEqual([[self.b.address]], idle.query("SELECT host(inet_server_addr())"))
+            self.template("status")  # No time-out ends this link, so the lookup must.
+            self.assertIsInstance(waiting.exception(10), DatabaseError)
+
     def test_a_master_that_is_frozen_for_4_s_costs_no_client(self):
         self.start_template()
         busy, idle = self.connect("dbname=postgres"), [self.connect() for _ in range(20)]

@@ -9,6 +9,9 @@ import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.postgresql.facts.PoolerFacts;
 import dev.koi.drivers.postgresql.facts.PoolerFacts.Row;
 import dev.koi.drivers.postgresql.plan.Pooler;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,6 +20,9 @@ import java.util.List;
 public final class PoolerConsole implements AutoCloseable {
   /** A busy machine gets this long. The kernel gives a lost one up sooner, by tcp_user_timeout. */
   private static final int SECONDS = 10;
+
+  /** A kernel accepts a connection within one round trip, also for a frozen server. */
+  private static final int CONNECT_MILLIS = 200;
 
   private static final String PAUSING = "koi pause";
   private static final String END = "koi: end of the answer";
@@ -179,24 +185,42 @@ public final class PoolerConsole implements AutoCloseable {
    * do so while that is frozen, because its kernel still acknowledges.
    */
   public void leaveFormerMaster() {
-    List<String> links =
+    List<Row> stale =
         show("SERVERS").stream()
             .filter(server -> server.is("state", "active") && server.is("close_needed", "1"))
             .filter(server -> !Interfaces.isAssigned(server.get("addr")))
-            .map(server -> server.get("link"))
             .toList();
+    List<String> links = stale.stream().map(server -> server.get("link")).toList();
     List<Row> clients = show("CLIENTS").stream().filter(c -> links.contains(c.get("ptr"))).toList();
     // Refusals are ignored: a client may have left, or an administrator has paused the pooler.
     if (clients.stream().noneMatch(client -> client.is("id", ""))) {
       clients.forEach(client -> ask("KILL_CLIENT " + client.get("id"), SECONDS));
       return;
     }
-    // Before 1.24 there is only KILL, which ends all clients of a database and pauses it.
+    // Before 1.24 there is only KILL, which ends all clients of a database and pauses it. Links to
+    // a lost machine end by tcp_user_timeout, and the pooler's own lookup ends any that do not.
+    if (stale.stream()
+        .map(
+            server ->
+                new InetSocketAddress(server.get("addr"), Integer.parseInt(server.get("port"))))
+        .distinct()
+        .noneMatch(PoolerConsole::acceptsConnections)) {
+      return;
+    }
     for (Row entry : show("DATABASES")) {
       if (!of(entry.get("name"), clients).isEmpty()) {
         String name = argument(entry.get("name"));
         ask("KILL" + name + (entry.is("paused", "1") ? "" : "; RESUME" + name), SECONDS);
       }
+    }
+  }
+
+  private static boolean acceptsConnections(InetSocketAddress server) {
+    try (Socket socket = new Socket()) {
+      socket.connect(server, CONNECT_MILLIS);
+      return true;
+    } catch (IOException _) {
+      return false;
     }
   }
 
