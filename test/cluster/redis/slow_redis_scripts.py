@@ -95,6 +95,37 @@ class CrashedMasterTest(ScriptsCase):
         self.a.shorten(0.9)
         self.assertLess(self.restart(), self.b.position())
 
+    def kill_by_guards(self):
+        """The replica is ahead of the master's last record."""
+        self.form(self.b)
+        self.a.position("monitor")
+        self.a.write(20)
+        self.a.crash()
+        self.a.run("demote", KOI_REASON="emergency", KOI_BY_GUARD=1)
+
+    def test_killed_by_the_guards_it_is_ahead_of_its_replica(self):
+        self.kill_by_guards()
+        position = self.restart()
+        self.assertGreater(position, self.b.position())
+        self.a.crash()
+        self.assertEqual(position, self.restart())
+
+    def test_killed_by_the_guards_and_then_shortened_it_is_behind_its_replica(self):
+        self.kill_by_guards()
+        self.a.shorten(0.9)
+        self.a.run("demote", KOI_REASON="emergency", KOI_BY_GUARD=1)
+        self.assertLess(self.restart(), self.b.position())
+
+    def test_the_guards_do_not_vouch_for_a_file_that_changed_long_after_its_record(self):
+        self.form(self.b)
+        self.a.write(200)
+        self.a.crash()
+        self.a.shorten(0.9)
+        earlier = self.a.last_file().stat().st_ctime - 60
+        os.utime(self.a.data / "koi.aof", (earlier, earlier))
+        self.a.run("demote", KOI_REASON="emergency", KOI_BY_GUARD=1)
+        self.assertLess(self.restart(), self.b.position())
+
     def test_writes_without_appendonly_are_not_claimed(self):
         self.form(self.b)
         self.a.admin("CONFIG", "SET", "appendonly", "no")

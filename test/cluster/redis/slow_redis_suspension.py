@@ -1,6 +1,7 @@
 """A suspended Redis keeps its connections and its replica."""
 
 import shutil
+import time
 import unittest
 
 from redis_cluster import KIND, RedisSite
@@ -23,3 +24,18 @@ class SuspensionTest(SuspensionScenarios, ClusterCase):
 
     def use_connection(self):
         self.connection.call("PING")
+
+    def test_a_master_that_is_killed_after_a_long_outage_returns_without_one_replica(self):
+        self.site.power_off(next(name for name in self.names if name != self.name))
+        self.site.await_writes()
+        self.site.network.unplug(self.name, "lan")
+        self.await_suspended()
+        time.sleep(30)  # the least that a suspension lasts
+        self.eventually(
+            lambda: "is suspended" not in str(self.site[self.name].ask("local", group="default")),
+            "the master is killed",
+        )
+        self.site.network.heal()
+        self.site.await_writes()
+        self.assertRaises(OSError, self.use_connection)
+        self.assertEqual([], self.site.lost_rows())

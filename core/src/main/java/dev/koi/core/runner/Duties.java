@@ -112,6 +112,7 @@ final class Duties {
     environment.put("KOI_LEASE_MS", "0");
     if (action == Action.DEMOTE) {
       environment.put("KOI_REASON", DemoteReason.EMERGENCY.word()); // the guard adds KOI_DEADLINE_MS
+      environment.put("KOI_BY_GUARD", "1");
     }
     return new Duty(
         spec.name(),

@@ -175,6 +175,7 @@ class GroupRunnerTest {
         .containsEntry("KOI_ACTION", "demote")
         .containsEntry("KOI_IS_PROMOTED", "0")
         .containsEntry("KOI_MASTER", "")
+        .containsEntry("KOI_BY_GUARD", "1")
         .containsEntry("KOI_LEASE_MS", "0");
   }
 
