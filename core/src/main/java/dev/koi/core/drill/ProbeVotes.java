@@ -52,6 +52,9 @@ public final class ProbeVotes {
     if (master == null
         || held == null
         || held.phase() != Held.Phase.PROMOTED
+        // The lease decides whether a master outlasts a disturbance.
+        || held.continuity() != Held.Continuity.STEADY
+        || !master.isFresh(at.now(), at.settings().patience())
         || state.manual()
         || state.target() != null
         || at.agreed().maintenance(group)) {

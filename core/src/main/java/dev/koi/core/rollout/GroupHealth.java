@@ -30,7 +30,7 @@ record GroupHealth(State state, String why) {
     HEALTHY,
     /** It runs, and reports a problem. */
     IMPAIRED,
-    /** A script is at work, within its own time-out. */
+    /** A script is at work, within its own time-out, or an interruption is passing. */
     WORKING,
     UNHEALTHY,
     FAILED,
@@ -61,6 +61,9 @@ record GroupHealth(State state, String why) {
     }
     String missing = missing(at, report, peer);
     String problem = problems(report).stream().findFirst().orElse(null);
+    if ((missing != null || problem != null) && isInterrupted(at, group)) {
+      return new GroupHealth(State.WORKING, "the master was interrupted");
+    }
     if (missing != null) {
       return new GroupHealth(State.UNHEALTHY, problem == null ? missing : problem);
     }
@@ -124,13 +127,23 @@ record GroupHealth(State state, String why) {
 
   /** Whether the holder reports that it is promoted in the agreed epoch. */
   static boolean isPromoted(Situation at, GroupName group) {
+    return promoted(at, group) != null;
+  }
+
+  /** Whether the master is suspended, or its standbys may still be reconnecting (SAFETY S7). */
+  private static boolean isInterrupted(Situation at, GroupName group) {
+    Held held = promoted(at, group);
+    return held != null && held.continuity() != Held.Continuity.STEADY;
+  }
+
+  private static @Nullable Held promoted(Situation at, GroupName group) {
     GroupState state = at.agreed().group(group);
     Holder holder = state.holder();
     Peer peer = holder == null ? null : at.heard().peer(holder.incarnation());
     GroupReport report = peer == null ? null : peer.group(group);
     Held held = report == null ? null : report.held();
-    return held != null
-        && held.epoch().equals(state.epoch())
-        && held.phase() == Held.Phase.PROMOTED;
+    return held != null && held.epoch().equals(state.epoch()) && held.phase() == Held.Phase.PROMOTED
+        ? held
+        : null;
   }
 }

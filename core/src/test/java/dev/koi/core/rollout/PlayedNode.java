@@ -83,7 +83,10 @@ final class PlayedNode {
   /** What a group's condition becomes with its next step. */
   final Map<GroupName, Condition> next = new TreeMap<>();
 
-  /** silent, planning, stale (its reports lag behind its steps), stuck, forgetful, blocks. */
+  /**
+   * silent, planning, stale (its reports lag behind its steps), stuck, forgetful, blocks,
+   * suspended, resumed, votes (its probe of db on a fails).
+   */
   final Set<String> flags = new TreeSet<>();
 
   boolean elector = true;
@@ -165,6 +168,13 @@ final class PlayedNode {
         new Machine(Cast.node(name).uuid(), false),
         HighWater.NONE,
         FeatureLevel.DRILLS);
+  }
+
+  private Held.Continuity continuity() {
+    if (flags.contains("suspended")) {
+      return Held.Continuity.SUSPENDED;
+    }
+    return flags.contains("resumed") ? Held.Continuity.RESUMED : Held.Continuity.STEADY;
   }
 
   GroupReport report(GroupName group, GroupState state) {
@@ -249,7 +259,7 @@ final class PlayedNode {
             shown,
             Epoch.NONE,
             Epoch.NONE,
-            holds ? new Held(state.epoch(), state.holder().timing(), phase) : null,
+            holds ? new Held(state.epoch(), state.holder().timing(), phase, continuity()) : null,
             shown == NodeState.SLAVE || shown == NodeState.MASTER,
             false,
             false,

@@ -9,6 +9,7 @@ import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Wish;
+import dev.koi.core.drill.ProbeVotes;
 import dev.koi.core.elector.Backing;
 import dev.koi.core.elector.Decision;
 import dev.koi.core.elector.Elector;
@@ -16,17 +17,20 @@ import dev.koi.core.elector.ElectorSettings;
 import dev.koi.core.elector.Leadership;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Heard;
+import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.lease.Safeguards;
 import dev.koi.core.message.Claim;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.message.Message.Report;
+import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.Seat;
 import dev.koi.core.name.Cast;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.problem.Finding;
 import dev.koi.core.rollout.PlayedNode.Condition;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
@@ -62,6 +66,7 @@ import java.util.stream.Stream;
  *   runs b,c | level N                   these nodes run the unit of web, which db is to get
  *   runs b for-good                      a failure of that change is not taken back
  *   failed                               it fails; then the cautions of the plans that follow it
+ *   probed G                             what the votes of failing probes lead to
  *   steps | health G | +MS
  * </pre>
  *
@@ -115,6 +120,7 @@ final class RolloutCluster {
       case "drill" -> beginDrill(w);
       case "part" -> drill.direct(w);
       case "health" -> health(new GroupName(w[1]));
+      case "probed" -> probed(new GroupName(w[1]));
       case "move" -> commit(new Change.Steered(new GroupName(w[1]), false, Cast.node(w[2])));
       case "demote" -> commit(new Change.Steered(new GroupName(w[1]), true, null));
       case "stop" ->
@@ -234,7 +240,8 @@ final class RolloutCluster {
           node.flags.add(w[1]);
           heard = heard.silenced(Cast.node(node.name), now(), SETTINGS.patience());
         }
-        case "planning", "stale", "stuck", "forgetful", "blocks" -> node.flags.add(w[1]);
+        case "planning", "stale", "stuck", "forgetful", "blocks", "suspended", "resumed", "votes" ->
+            node.flags.add(w[1]);
         default -> throw new IllegalArgumentException(w[1]);
       }
     }
@@ -445,7 +452,10 @@ final class RolloutCluster {
             millis,
             millis,
             seat);
-    Report report = new Report(millis, reports, new Safeguards(true, null, false));
+    Finding vote = ProbeVotes.finding(new GroupName("db"), new NodeName("a"), "timed out", true);
+    NodeHealth health =
+        node.flags.contains("votes") ? new NodeHealth(List.of(vote), List.of()) : NodeHealth.NONE;
+    Report report = new Report(millis, reports, new Safeguards(true, null, false), health);
     heard = heard.heartbeat(beat, now()).report(id, report, now());
   }
 
@@ -528,6 +538,11 @@ final class RolloutCluster {
         + ": "
         + step.action()
         + (step.note() == null ? "" : " (" + step.note() + ")");
+  }
+
+  private void probed(GroupName group) {
+    Peer successor = ProbeVotes.successor(situation(), group);
+    said.add(successor == null ? "it stays" : "it moves to " + successor.card().name());
   }
 
   private Situation situation() {
