@@ -49,7 +49,7 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
   private static final int MOST_AT_ONCE = 64;
 
   private final LinkProbe linkProbe = new LinkProbe();
-  private final NeighbourRetention neighbours = new NeighbourRetention();
+  private @Nullable NeighbourRetention neighbours;
   private final DatagramChannel channel;
   private final SendBuffer sendBuffer;
   private final SendFailures failures = new SendFailures();
@@ -99,6 +99,11 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
     this.port = opened.port;
     this.inbox = inbox;
     this.multicast = Multicast.begin(settings.groups, opened.sharing, door());
+  }
+
+  /** Starts a {@link NeighbourRetention}. Call it before the first datagram is sent. */
+  public void retainNeighbours() {
+    neighbours = new NeighbourRetention();
   }
 
   private record Opened(
@@ -233,7 +238,9 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
       sending.clear().put(datagram).flip();
       if (sendBuffer.send(sending, to, priority)) {
         failures.sent(to, priority);
-        neighbours.sentTo(to);
+        if (neighbours != null) {
+          neighbours.sentTo(to);
+        }
       } else {
         count("the socket's buffer is full");
         failed(to, priority, "the socket's send buffer is full");

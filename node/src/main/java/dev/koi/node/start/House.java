@@ -107,6 +107,9 @@ final class House implements AutoCloseable {
       door = kept == null ? door(runDir, outside.mailbox()) : kept;
       Addresses addresses = Addresses.of(plan.configuration().cluster().transport());
       datagrams = doors.opened(UdpDatagrams.open(udp(node, addresses), loop));
+      if (plan.configuration().cluster().allowsSuspension()) {
+        datagrams.retainNeighbours();
+      }
       NoPrograms none = outside.hosted() ? new NoPrograms(loop) : null;
       Folders folders = none != null ? none : doors.opened(new RealFolders(RESCAN, guard, loop));
       etcd = etcd(plan, from != null);
