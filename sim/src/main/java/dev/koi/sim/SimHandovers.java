@@ -80,7 +80,26 @@ final class SimHandovers implements Handovers {
 
   @Override
   public void commit(HandoverState state) {
-    committed = HandoverCodec.encode(state);
+    committed = HandoverCodec.encode(node.hidesTrees ? withoutTrees(state) : state);
+  }
+
+  private static HandoverState withoutTrees(HandoverState s) {
+    List<GroupSnapshot> groups =
+        s.groups().stream()
+            .map(
+                g ->
+                    new GroupSnapshot(
+                        g.group(), g.folder(), g.lease(), g.services(), g.leftovers(), g.replica()))
+            .toList();
+    return new HandoverState(
+        s.incarnation(),
+        s.at(),
+        s.uptime(),
+        s.counters(),
+        s.agreed(),
+        groups,
+        s.otherSessions(),
+        s.peerAnswered());
   }
 
   /** What this run has handed over, as its successor reads it; null if nothing. */

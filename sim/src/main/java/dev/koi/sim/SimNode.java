@@ -50,6 +50,9 @@ final class SimNode {
   /** What becomes of a successor that is started from now on. */
   SimHandovers.Fate successor = SimHandovers.Fate.PROMPT;
 
+  /** Whether a handover leaves out where the services run, as one before feature level 6 does. */
+  boolean hidesTrees;
+
   /** How often a daemon has ended for a successor. */
   int handedOver;
 

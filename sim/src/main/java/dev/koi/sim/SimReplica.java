@@ -40,6 +40,9 @@ final class SimReplica {
   /** It has all that it has received, but would take a minute to apply that. */
   boolean replays;
 
+  /** It waits before its next attempt to connect to its upstream. */
+  boolean backsOff;
+
   /** The master's part of {@code prepare} has run, and was not undone. */
   boolean prepared;
 
@@ -136,6 +139,7 @@ final class SimReplica {
 
   private boolean reaches(SimReplica other) {
     return !other.stopping
+        && !backsOff
         && service.isStarted()
         && other.service.isStarted()
         && !other.service.isFrozen()

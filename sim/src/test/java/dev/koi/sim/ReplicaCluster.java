@@ -22,7 +22,7 @@ import java.util.function.Function;
  */
 final class ReplicaCluster {
 
-  private static final long PATIENCE = Duration.ofMinutes(1).toNanos();
+  private static final long PATIENCE = Duration.ofMinutes(3).toNanos();
 
   final Scene scene;
   final Stage stage;

@@ -12,6 +12,7 @@ import dev.koi.node.port.Event;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -125,6 +126,33 @@ class SuspendedMasterTest {
   }
 
   @Test
+  void isDemotedUntilAPoolerThatAnEarlierReleaseStartedIsRestarted() {
+    start(false);
+    master.hidesTrees = true;
+    for (int handovers = 1; handovers <= 2; handovers++) {
+      stage.ask(master, Request.of(Command.HANDOVER));
+      cluster.pass(ofSeconds(3));
+      assertThat(master.handedOver).isEqualTo(handovers);
+      master.hidesTrees = false;
+    }
+    assertThat(status()).contains("koi restart pooler");
+
+    stage.cut(stage.around(master.index()));
+    awaitMaster(standby);
+    assertThat(cluster.scene.tally().suspensions).isZero();
+
+    cluster.heal();
+    stage.order(standby, Command.STOP, master.name());
+    cluster.await("the pooler stops", () -> !master.scripts().isServiceRunning("pooler"));
+    stage.order(standby, Command.START, master.name());
+    cluster.move(master.name());
+    awaitMaster(master);
+    cluster.pass(ofSeconds(3));
+    assertThat(status()).doesNotContain("koi restart pooler");
+    suspend();
+  }
+
+  @Test
   void isKilledWithItsDaemon() {
     start(false);
     suspend();
@@ -195,7 +223,24 @@ class SuspendedMasterTest {
     stage.ask(master, Request.of(Command.UPGRADE_FINALIZE));
     cluster.pass(ofSeconds(1));
     suspend();
+    assertThat(master.scripts().isServiceRunning("pooler")).isTrue();
     assertResumes();
+  }
+
+  @Test
+  void keepsItsStandbyAfterATotalCutThatItsLeaseOutlasts() {
+    start(false, FeatureLevel.SUPPORTED, Profile.PATIENT);
+    cutAll();
+    standby.scripts().replica().backsOff = true;
+    cluster.pass(ofSeconds(20));
+    cluster.node("c").killDaemon();
+    stage.heal();
+    for (int seconds = 1; seconds <= 18; seconds++) {
+      cluster.pass(ofSeconds(1));
+      assertThat(master.scripts().replica().syncCount()).as("after %d s", seconds).isOne();
+    }
+    assertThat(cluster.scene.tally().suspensions).isZero();
+    cluster.await("it gives up the standby", () -> master.scripts().replica().syncCount() == 0);
   }
 
   @Test
@@ -216,13 +261,16 @@ class SuspendedMasterTest {
   }
 
   private void start(boolean masterLeads, int level) {
+    start(masterLeads, level, Profile.NORMAL);
+  }
+
+  private void start(boolean masterLeads, int level, Profile profile) {
     List<Shape.Service> services =
         List.of(
             SuspensionShape.replicated(Shape.Suspendable.DATABASE),
             SuspensionShape.POOLER,
             SuspensionShape.ADDRESS);
-    cluster =
-        new ReplicaCluster(SuspensionShape.of(2, Profile.NORMAL, services, new Chance(1)), level);
+    cluster = new ReplicaCluster(SuspensionShape.of(2, profile, services, new Chance(1)), level);
     stage = cluster.stage;
     master = cluster.node(cluster.master());
     standby = stage.nodes().get(1 - master.index());
@@ -232,6 +280,14 @@ class SuspendedMasterTest {
     cluster.await(leader.name() + " leads", () -> stage.leader() == leader);
     cluster.pass(ofMillis(500));
     epoch = heldEpoch();
+  }
+
+  private String status() {
+    List<String> lines = new ArrayList<>();
+    standby.clients = (_, line) -> lines.add(line);
+    stage.ask(standby, Request.of(Command.STATUS));
+    cluster.await("the answer", () -> !lines.isEmpty());
+    return lines.getFirst();
   }
 
   private Epoch heldEpoch() {

@@ -13,10 +13,12 @@ import dev.koi.core.lease.Profile;
 import dev.koi.node.metrics.Metrics;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.FailoversView;
+import dev.koi.wire.api.LeaseView;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
@@ -55,6 +57,30 @@ class SuspensionRecordTest {
         .contains(
             "koi_group_suspended{group=\"default\"} 1",
             "koi_group_has_master{group=\"default\"} 0");
+  }
+
+  /** The HTTP routes for load balancers answer 200 only for this role. */
+  @Test
+  void aSuspendedNodeHasNoRoleFromItsFreezingUntilItsAddressIsBack() {
+    cluster.await("it is master", () -> stage.master() == master);
+    assertThat(role()).isEqualTo(LeaseView.MASTER);
+    stage.cut(stage.around(0) | stage.around(1));
+    cluster.await("it is frozen", () -> master.scripts().hasFrozenTree());
+    assertThat(role()).isNull();
+    cluster.pass(ofSeconds(1));
+    assertThat(role()).isNull();
+    stage.heal();
+    for (int i = 0; i < 500 && role() == null; i++) {
+      cluster.pass(Duration.ofMillis(10));
+    }
+    assertThat(role()).isEqualTo(LeaseView.MASTER);
+    assertThat(master.scripts().isServicePromoted("address")).isTrue();
+    assertThat(cluster.scene.tally().resumptions).isOne();
+  }
+
+  private String role() {
+    Response answer = ask(master, Request.ofGroup(Command.LOCAL, "default", null));
+    return requireNonNull(requireNonNull(answer.local()).lease()).role();
   }
 
   @Test
@@ -100,9 +126,13 @@ class SuspensionRecordTest {
   }
 
   private Response ask(SimNode node, Command command) {
+    return ask(node, Request.of(command));
+  }
+
+  private Response ask(SimNode node, Request request) {
     List<String> lines = new ArrayList<>();
     node.clients = (_, line) -> lines.add(line);
-    stage.ask(node, Request.of(command));
+    stage.ask(node, request);
     cluster.await("the answer", () -> !lines.isEmpty());
     return GroupCluster.read(lines.getFirst());
   }

@@ -32,9 +32,14 @@ final class ZoneCluster {
   }
 
   ZoneCluster(String zones, Shape.Replication replication, UnaryOperator<Settings> changed) {
+    this(
+        zones,
+        new Shape.Service("db", null, false, Distance.ALL, Shape.Carrier.START, replication),
+        changed);
+  }
+
+  ZoneCluster(String zones, Shape.Service service, UnaryOperator<Settings> changed) {
     labels = new ArrayList<>(List.of(zones.split(" ", -1)));
-    var service =
-        new Shape.Service("db", null, false, Distance.ALL, Shape.Carrier.START, replication);
     cluster =
         new GroupCluster(
             new Site(labels.size(), List.of(service), true, true),

@@ -15,7 +15,7 @@ public record Held(Epoch epoch, Timing timing, Phase phase, Continuity continuit
     return phase == Phase.PROMOTED && continuity == Continuity.SUSPENDED;
   }
 
-  /** Whether a suspension has interrupted the master (SAFETY S7). */
+  /** Whether a suspension or a silence has interrupted the master (SAFETY S7). */
   public enum Continuity {
     STEADY,
     /** It has not served since its lease lapsed. */

@@ -5,6 +5,7 @@ import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.List;
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param lease null on a standby
  * @param leftovers what must be removed before the epoch is released (SAFETY R5)
  * @param replica null unless its replicated service is master or follows one
+ * @param outsideBaseTree the services that a suspension is known to leave running (SAFETY S1)
  */
 public record GroupSnapshot(
     GroupName group,
@@ -24,11 +26,24 @@ public record GroupSnapshot(
     @Nullable HeldLease lease,
     List<ServiceSnapshot> services,
     List<String> leftovers,
-    @Nullable ReplicaSnapshot replica) {
+    @Nullable ReplicaSnapshot replica,
+    List<ServiceName> outsideBaseTree) {
 
   public GroupSnapshot {
     services = List.copyOf(services);
     leftovers = List.copyOf(leftovers);
+    outsideBaseTree = List.copyOf(outsideBaseTree);
+  }
+
+  /** As a daemon before feature level 6 describes it. */
+  public GroupSnapshot(
+      GroupName group,
+      Folder folder,
+      @Nullable HeldLease lease,
+      List<ServiceSnapshot> services,
+      List<String> leftovers,
+      @Nullable ReplicaSnapshot replica) {
+    this(group, folder, lease, services, leftovers, replica, List.of());
   }
 
   /** Where its services are. */

@@ -2,9 +2,12 @@ package dev.koi.core.runner;
 
 import dev.koi.core.lease.Suspension.Scope;
 import dev.koi.core.message.Action;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +51,54 @@ public final class SuspensionRules {
   public static boolean isUnaffected(RunnerState state, ServiceName name) {
     ServiceRun service = state.services().get(name);
     return service != null && isUnaffected(service);
+  }
+
+  /** The services that must keep running in a suspension. */
+  public static List<ServiceName> unaffected(RunnerState state) {
+    return state.services().values().stream()
+        .filter(SuspensionRules::isUnaffected)
+        .map(ServiceRun::name)
+        .toList();
+  }
+
+  /**
+   * The services that must keep running, and would be frozen with another one because they were
+   * started in the base tree. While there is one, the group is not suspended (SAFETY S1).
+   */
+  public static List<ServiceName> frozenAlong(RunnerState state, Set<ServiceName> startedInBase) {
+    List<ServiceName> exposed =
+        state.services().values().stream()
+            .filter(each -> startedInBase.contains(each.name()) && isUnaffected(each))
+            .filter(SuspensionRules::hasProcesses)
+            .map(ServiceRun::name)
+            .toList();
+    return exposed.isEmpty() || freezesBaseTree(state) ? exposed : List.of();
+  }
+
+  /** The processes of a unit are systemd's, and in none of koi's trees. */
+  private static boolean hasProcesses(ServiceRun service) {
+    return !service.phase().isDown()
+        && service.script(Action.START) != null
+        && !(service.spec().options().type() instanceof ServiceType.Systemd);
+  }
+
+  private static boolean freezesBaseTree(RunnerState state) {
+    return state.services().values().stream()
+        .map(each -> SuspensionRole.of(each.spec()))
+        .anyMatch(role -> role == SuspensionRole.DATABASE || role == SuspensionRole.DECLARED);
+  }
+
+  /** What status says of a service from {@link #frozenAlong}. */
+  public static ServiceProblem restartNotice(ServiceName service) {
+    return ServiceProblem.of(
+        ProblemKind.SERVICE_RESTART_PENDING
+            .of(
+                "a suspension would freeze "
+                    + service
+                    + " too until it is restarted, so a short disturbance still demotes the master",
+                "run `koi restart " + service + "`")
+            .ofService(service)
+            .asNotice());
   }
 
   /** Whether this launch checks a service of type link. */

@@ -7,7 +7,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a holder remembers of its suspensions (SAFETY S4, S7).
+ * What a holder remembers of its suspensions and silences (SAFETY S4, S7).
  *
  * @param since when the lease of the present one was last answered; null while the group serves
  * @param reportedUntil how long the standbys may take to reconnect after the last one
@@ -24,6 +24,11 @@ public record Interruption(
 
   private static final Duration RECONNECTION = Duration.ofSeconds(2);
 
+  /** The standbys' ordinary grace covers a shorter one. */
+  private static final Duration MIN_SILENCE = Duration.ofSeconds(1);
+
+  private static final Duration MAX_BACKOFF = Duration.ofSeconds(20);
+
   /**
    * The group is suspended.
    *
@@ -38,6 +43,20 @@ public record Interruption(
         reportedUntil,
         unanswered.plus(asked),
         waits ? now : null);
+  }
+
+  /**
+   * A renewal was answered so long after the one before, and the lease has lasted. A standby
+   * doubles its wait between attempts, so after a silence it may need as long again.
+   */
+  public Interruption renewedAfter(Duration gap, Timing timing, Moment now) {
+    Duration silence = gap.minus(timing.renew());
+    if (since != null || silence.compareTo(MIN_SILENCE) < 0) {
+      return this;
+    }
+    Moment until = now.plus(silence).min(now.plus(MAX_BACKOFF));
+    return new Interruption(
+        null, reportedUntil == null ? until : until.max(reportedUntil), unanswered, null);
   }
 
   /** The group runs, and has its addresses. */

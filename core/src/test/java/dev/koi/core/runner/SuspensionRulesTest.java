@@ -6,9 +6,11 @@ import dev.koi.core.lease.Goal;
 import dev.koi.core.lease.Suspension;
 import dev.koi.core.message.Action;
 import dev.koi.core.name.Epoch;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.service.ServiceOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class SuspensionRulesTest {
@@ -53,6 +55,18 @@ class SuspensionRulesTest {
     pass(10_000);
     end(stage.running("db", Action.STATUS), 90);
     assertThat(SuspensionRules.scope(stage.state)).isNull();
+  }
+
+  @Test
+  void aProxyInTheBaseTreeWouldBeFrozenOnlyWithADatabase() {
+    ServiceSpec proxy =
+        Stage.spec("proxy", null, Map.of(Action.START, "1", Action.STATUS, "1"), false);
+    Set<ServiceName> both = Set.of(proxy.name(), DATABASE.name());
+    promote(proxy);
+    assertThat(SuspensionRules.frozenAlong(stage.state, both)).isEmpty();
+    promote(DATABASE, proxy);
+    assertThat(SuspensionRules.frozenAlong(stage.state, both)).containsExactly(proxy.name());
+    assertThat(SuspensionRules.frozenAlong(stage.state, Set.of(DATABASE.name()))).isEmpty();
   }
 
   @Test

@@ -27,6 +27,7 @@ final class GroupHandover {
   private final WorkerState worker;
   private final GuardSide guards;
   private final ReplicaWorker replication;
+  private final GroupSuspension suspension;
 
   GroupHandover(
       Self self,
@@ -34,13 +35,15 @@ final class GroupHandover {
       long serial,
       WorkerState worker,
       GuardSide guards,
-      ReplicaWorker replication) {
+      ReplicaWorker replication,
+      GroupSuspension suspension) {
     this.self = self;
     this.group = group;
     this.serial = serial;
     this.worker = worker;
     this.guards = guards;
     this.replication = replication;
+    this.suspension = suspension;
   }
 
   /** Why the group cannot be handed over now; null if it can. */
@@ -110,6 +113,7 @@ final class GroupHandover {
         RunnerHandover.snapshot(
             worker.services(), id -> take.apply(WorkerScripts.global(serial, id))),
         guards.leftovers(),
-        replication.runner().snapshot());
+        replication.runner().snapshot(),
+        suspension.outsideBaseTree());
   }
 }

@@ -42,6 +42,7 @@ final class GroupReporter {
   private final ReplicaTies ties;
   private final DiskFencing fencing;
   private final RolloutSteps rollout;
+  private final GroupSuspension suspension;
 
   private GroupDigests digests = GroupDigests.NONE;
 
@@ -58,7 +59,8 @@ final class GroupReporter {
       ReplicaWorker replication,
       ReplicaTies ties,
       DiskFencing fencing,
-      RolloutSteps rollout) {
+      RolloutSteps rollout,
+      GroupSuspension suspension) {
     this.self = self;
     this.group = group;
     this.worker = worker;
@@ -69,6 +71,7 @@ final class GroupReporter {
     this.ties = ties;
     this.fencing = fencing;
     this.rollout = rollout;
+    this.suspension = suspension;
   }
 
   void found(Event.Found found) {
@@ -119,6 +122,7 @@ final class GroupReporter {
     selfReport.ties(exclusion == null ? fencing.access().exclusion() : exclusion, ties.problems());
     selfReport.level(orders == null ? 0 : orders.level());
     selfReport.continuity(worker.interruption().continuity());
+    selfReport.suspension(suspension.problems());
     selfReport.disk(fencing.access().problem());
     boolean complete = !rollout.isIncomplete() || holds;
     boolean willing =

@@ -1,17 +1,23 @@
 package dev.koi.node.runner;
 
-import dev.koi.config.Configuration;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.lease.Suspension;
+import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.name.ServiceName;
+import dev.koi.core.runner.GroupSnapshot;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.SuspensionRules;
 import dev.koi.core.tenure.Interruption;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.guarding.GuardSide;
+import dev.koi.node.port.Scripts;
 import java.time.Duration;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the guards the permit to suspend one group, and has them resume it (SAFETY S1, S4). */
@@ -24,7 +30,10 @@ final class GroupSuspension {
   private final WorkerState worker;
   private final GuardSide guards;
 
+  private final Set<ServiceName> startedInBase = new TreeSet<>();
+
   private Interruption interruption = Interruption.NONE;
+  private @Nullable Moment lastAnswered;
   private @Nullable RunnerState judged;
   private Suspension.@Nullable Scope scope;
 
@@ -40,19 +49,64 @@ final class GroupSuspension {
 
   /** Whether the cluster and this machine allow suspensions at all. */
   boolean isAvailable() {
+    return hasFeatureLevel() && isSupported();
+  }
+
+  private boolean hasFeatureLevel() {
     GroupWorker.Orders orders = worker.orders();
-    Configuration.Cluster cluster = self.configuration().cluster();
-    return orders != null
-        && orders.level() >= FeatureLevel.SUSPENSION
-        && cluster.allowsSuspension()
-        && guards.hasCgroups();
+    return orders != null && orders.level() >= FeatureLevel.SUSPENSION;
+  }
+
+  private boolean isSupported() {
+    return self.configuration().cluster().allowsSuspension() && guards.hasCgroups();
+  }
+
+  /**
+   * Where the scripts of a service run, apart from promote. The feature level does not count,
+   * because it can rise while the service runs.
+   */
+  Scripts.Tree baseTree(ServiceName service) {
+    return isSupported() && SuspensionRules.isUnaffected(worker.services(), service)
+        ? Scripts.Tree.SHARED
+        : Scripts.Tree.BASE;
+  }
+
+  /** Notes the tree in which a service is being started. */
+  void starts(ServiceName service) {
+    if (baseTree(service) == Scripts.Tree.BASE) {
+      startedInBase.add(service);
+    } else {
+      startedInBase.remove(service);
+    }
+  }
+
+  /** The services that a successor may take to be outside the base tree. */
+  List<ServiceName> outsideBaseTree() {
+    return SuspensionRules.unaffected(worker.services()).stream()
+        .filter(service -> !startedInBase.contains(service))
+        .toList();
+  }
+
+  /** A daemon before feature level 6 has started every service in the base tree, and lists none. */
+  void resume(GroupSnapshot snapshot) {
+    snapshot.services().forEach(service -> startedInBase.add(service.name()));
+    snapshot.outsideBaseTree().forEach(startedInBase::remove);
+  }
+
+  /** Names the restarts without which the group is not suspended. */
+  List<ServiceProblem> problems() {
+    return isAvailable()
+        ? SuspensionRules.frozenAlong(worker.services(), startedInBase).stream()
+            .map(SuspensionRules::restartNotice)
+            .toList()
+        : List.of();
   }
 
   /** How long the steps of virtual IPs and link checks wait for a link that is down. */
   long linkWaitMillis() {
     RunnerLease lease = worker.lease();
     return isAvailable()
-        ? (lease == null ? STANDBY_LINK_WAIT : lease.timing().soft()).toMillis()
+        ? (lease == null ? STANDBY_LINK_WAIT : lease.timing().electorWait()).toMillis()
         : 0;
   }
 
@@ -78,8 +132,12 @@ final class GroupSuspension {
     } else if (worker.holder().isSuspended(guards.suspension(), now)) {
       interruption = interruption.suspended(answered, worker.hearsLeader(), lease.timing(), now);
     } else if (!interruption.isUnderWay() || isRestored()) {
+      if (lastAnswered != null && hasFeatureLevel()) {
+        interruption = interruption.renewedAfter(answered.since(lastAnswered), lease.timing(), now);
+      }
       interruption = interruption.serving(now);
     }
+    lastAnswered = answered;
   }
 
   private boolean isRestored() {
@@ -108,7 +166,8 @@ final class GroupSuspension {
     }
     if (judged != worker.services()) {
       judged = worker.services();
-      scope = SuspensionRules.scope(judged);
+      boolean spares = SuspensionRules.frozenAlong(judged, startedInBase).isEmpty();
+      scope = spares ? SuspensionRules.scope(judged) : null;
     }
     return scope;
   }

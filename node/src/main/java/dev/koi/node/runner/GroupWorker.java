@@ -11,6 +11,7 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Goal;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.RunnerLease;
+import dev.koi.core.message.Action;
 import dev.koi.core.message.Message.Lease;
 import dev.koi.core.message.Message.Revoked;
 import dev.koi.core.name.Epoch;
@@ -29,13 +30,13 @@ import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.GroupAddress;
 import dev.koi.core.runner.GroupRunner;
 import dev.koi.core.runner.GroupSnapshot;
+import dev.koi.core.runner.RunnerAction;
 import dev.koi.core.runner.RunnerHandover;
 import dev.koi.core.runner.RunnerInput;
 import dev.koi.core.runner.RunnerSettings;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.RunnerStep;
 import dev.koi.core.runner.ServiceSpec;
-import dev.koi.core.runner.SuspensionRules;
 import dev.koi.core.runner.TimerStamps;
 import dev.koi.core.service.VipAddress;
 import dev.koi.core.tenure.GiveUp;
@@ -196,7 +197,7 @@ final class GroupWorker implements WorkerState {
             this::leaseWaitMillis,
             this::peerVariables,
             this::distantVariables,
-            this::baseTree,
+            suspension::baseTree,
             suspension::linkWaitMillis);
     this.hasGuards = ports.guards() != null;
     this.watchers = new ServiceWatchers(scripts);
@@ -208,11 +209,21 @@ final class GroupWorker implements WorkerState {
     this.shelf = new Shelf(diary);
     this.fencing = new DiskFencing(self, this, registration, guards, earlier, diary);
     this.rollout = new RolloutSteps(self, group, this, folders, launching.scripts(), replication);
-    this.handover = new GroupHandover(self, group, serial, this, guards, replication);
+    this.handover = new GroupHandover(self, group, serial, this, guards, replication, suspension);
     SelfReport report = new SelfReport(self, group, ports.clock(), diary);
     this.reporter =
         new GroupReporter(
-            self, group, this, report, guards, earlier, replication, ties, fencing, rollout);
+            self,
+            group,
+            this,
+            report,
+            guards,
+            earlier,
+            replication,
+            ties,
+            fencing,
+            rollout,
+            suspension);
     this.maintained = memory.isMaintained(group);
     Tenure tenure = Tenure.begin(group, self.incarnation(), memory.durable(group));
     LeaseHolder.Inherited inherited =
@@ -363,6 +374,7 @@ final class GroupWorker implements WorkerState {
     resumed.adopted().forEach(launching.scripts()::adopt);
     recorded = !snapshot.services().isEmpty();
     guards.resume(snapshot);
+    suspension.resume(snapshot);
     GroupSnapshot.HeldLease lease = snapshot.lease();
     if (lease != null) {
       holder = LeaseHolder.begin(holder.tenure().withLease(lease.resume(now)), null, now);
@@ -855,6 +867,11 @@ final class GroupWorker implements WorkerState {
     suspension.update(now);
     RunnerStep step = runner.step(services, input, holder.goal(conditions(now), now), held, now);
     services = step.state();
+    for (RunnerAction action : step.actions()) {
+      if (action instanceof RunnerAction.Launch launch && launch.action() == Action.START) {
+        suspension.starts(launch.service());
+      }
+    }
     suspension.update(now);
     watchers.update(services, this::watcherPlace, now);
     for (RunnerReason reason : step.reasons()) {
@@ -876,13 +893,7 @@ final class GroupWorker implements WorkerState {
 
   @Override
   public Scripts.@Nullable Place place(ServiceName service) {
-    return placeIn(baseTree(service));
-  }
-
-  private Scripts.Tree baseTree(ServiceName service) {
-    return suspension.isAvailable() && SuspensionRules.isUnaffected(services, service)
-        ? Scripts.Tree.SHARED
-        : Scripts.Tree.BASE;
+    return placeIn(suspension.baseTree(service));
   }
 
   @Override

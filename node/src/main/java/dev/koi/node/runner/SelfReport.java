@@ -49,6 +49,7 @@ final class SelfReport {
   private Duration prepareTimeout = Duration.ZERO;
   private @Nullable ServiceProblem conflict;
   private @Nullable ServiceProblem disk;
+  private List<ServiceProblem> suspensionProblems = List.of();
   private @Nullable ReplicaReport replica;
   private List<ServiceProblem> replicaProblems = List.of();
   private @Nullable String exclusion;
@@ -94,6 +95,13 @@ final class SelfReport {
   void disk(@Nullable ServiceProblem problem) {
     if (!Objects.equals(problem, disk)) {
       disk = problem;
+      basis = null;
+    }
+  }
+
+  void suspension(List<ServiceProblem> problems) {
+    if (!problems.equals(suspensionProblems)) {
+      suspensionProblems = problems;
       basis = null;
     }
   }
@@ -222,6 +230,7 @@ final class SelfReport {
     if (disk != null) {
       all.add(disk);
     }
+    all.addAll(suspensionProblems);
     return all;
   }
 

@@ -95,6 +95,7 @@ public final class HandoverCodec {
             .setWorkingDir(group.folder().workingDir())
             .addAllServices(group.services().stream().map(HandoverCodec::service).toList())
             .addAllLeftovers(group.leftovers());
+    group.outsideBaseTree().forEach(service -> p.addOutsideBaseTree(service.text()));
     HeldLease lease = group.lease();
     if (lease != null) {
       p.setLease(
@@ -140,7 +141,8 @@ public final class HandoverCodec {
         lease,
         services,
         p.getLeftoversList(),
-        replica(p));
+        replica(p),
+        p.getOutsideBaseTreeList().stream().map(ServiceName::new).toList());
   }
 
   private static @Nullable ReplicaSnapshot replica(HandoverProto.Group p) {
