@@ -186,7 +186,9 @@ static int program_state(const struct request *r) {
   if (supervisor != 0) return supervisor > 0 ? STATE_RUNNING : STATE_FAILED;
   char ending[512];
   if (strcmp(r->verb, "monitor") != 0) return STATE_STOPPED;
-  if (read_text(r->arguments[0], ending, sizeof ending) > 0) fprintf(stderr, "%s\n", ending);
+  /* The output is not quoted, because not everyone who reads the status may read the log. */
+  if (read_text(r->arguments[0], ending, sizeof ending) > 0)
+    fprintf(stderr, "%s; its output is in koi's log (`journalctl -u koinode`)\n", ending);
   else fprintf(stderr, "%s does not run\n", r->arguments[2]);
   return STATE_STOPPED;
 }

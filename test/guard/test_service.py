@@ -91,7 +91,8 @@ class ProgramTest(ServiceCase):
             os.kill(pid, signal.SIGUSR2)
             watcher.wait(PATIENCE)
         status = self.run_guard(*self.words("monitor"))
-        self.assertEqual((92, "./program exited with code 3\n"), (status.returncode, status.stderr))
+        said = "./program exited with code 3; its output is in koi's log (`journalctl -u koinode`)\n"
+        self.assertEqual((92, said), (status.returncode, status.stderr))
 
     def test_stop_kills_what_ignores_sigterm_and_what_left_the_session(self):
         output = self.start("trap '' TERM; setsid sh -c 'echo up; exec sleep 600' & wait")
