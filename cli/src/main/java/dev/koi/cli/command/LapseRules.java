@@ -2,6 +2,7 @@ package dev.koi.cli.command;
 
 import dev.koi.config.Configuration;
 import dev.koi.config.GroupConfig;
+import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.message.Action;
 import dev.koi.core.name.GroupName;
@@ -28,8 +29,8 @@ final class LapseRules {
     this.configuration = configuration;
   }
 
-  /** The role that the daemon would give this service. */
-  static SuspensionRole role(FolderScan.Service service, boolean promotableAgent) {
+  /** The service as the daemon would run it. */
+  static ServiceSpec spec(FolderScan.Service service, boolean promotableAgent) {
     Map<Action, Script> scripts = new EnumMap<>(Action.class);
     service
         .scripts()
@@ -42,37 +43,49 @@ final class LapseRules {
             service.path().toString(),
             scripts,
             service.disabled());
-    return SuspensionRole.of(
-        spec.with(DatabaseTemplates.marked(service.path(), service.conf().options()))
-            .adapted(promotableAgent, ""));
+    return spec.with(DatabaseTemplates.marked(service.path(), service.conf().options()))
+        .adapted(promotableAgent, "");
   }
 
-  /** Adds a group with the roles of its services, by their names. */
-  void add(GroupName group, Map<String, SuspensionRole> roles) {
+  /** Adds a group with its services, by their names. */
+  void add(GroupName group, Map<String, ServiceSpec> services) {
     String obstacle = settingsObstacle(group);
     List<String> effects = new ArrayList<>();
     List<String> obstacles = new ArrayList<>();
-    roles.forEach(
-        (service, role) -> {
-          switch (role) {
+    services.forEach(
+        (service, spec) -> {
+          switch (SuspensionRole.of(spec)) {
             case UNAFFECTED -> effects.add(service + " keeps running");
             case ADDRESS -> effects.add(service + " is removed");
             case DATABASE -> effects.add(service + " is frozen if koi has started it");
             case DECLARED -> effects.add(service + " is frozen");
             case TURNED_OFF -> obstacles.add(service + " has `suspend false`");
             case HAS_LEFTOVER ->
-                obstacles.add(service + " has a leftover that freezing does not end");
+                obstacles.add(service + " has " + leftover(spec) + ", which koi cannot suspend");
             case NEEDS_DEMOTE -> obstacles.add(service + " is not known to be safe to freeze");
           }
         });
     if (obstacle != null || !obstacles.isEmpty()) {
       addRule(group, "demoted, because " + (obstacle == null ? obstacles.getFirst() : obstacle));
-    } else if (roles.isEmpty()) {
+    } else if (services.isEmpty()) {
       addRule(group, "demoted, because it has no service");
     } else {
       anySuspended = true;
       addRule(group, "suspended (" + String.join(", ", effects) + ")");
     }
+  }
+
+  /** Names the first leftover that a suspension cannot remove and restore. */
+  private static String leftover(ServiceSpec spec) {
+    Leftover first =
+        spec.leftovers().stream().filter(each -> !each.isOfVip()).findFirst().orElseThrow();
+    return switch (first.kind()) {
+      case ADDRESS -> "the address " + first;
+      case ROUTE -> "the route " + first;
+      case UNIT -> "the systemd unit " + first;
+      case MOUNT -> "the mount " + first;
+      case DOCKER -> "the container " + first.name().substring(Leftover.DOCKER.length());
+    };
   }
 
   void addPackage(GroupName group) {

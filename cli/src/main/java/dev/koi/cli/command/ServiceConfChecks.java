@@ -9,7 +9,7 @@ import dev.koi.config.info.Mistake;
 import dev.koi.core.gateway.GatewayServices;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.GroupName;
-import dev.koi.core.runner.SuspensionRole;
+import dev.koi.core.runner.ServiceSpec;
 import dev.koi.services.FolderScan;
 import dev.koi.services.LeaseGaps;
 import dev.koi.services.NestedMounts;
@@ -56,7 +56,7 @@ final class ServiceConfChecks {
     checkMounts(group, NestedMounts.declared(configuration, group), "koi.conf");
     GroupStorage storage =
         new GroupStorage(scan.services().stream().map(GroupStorage.Member::of).toList());
-    Map<String, SuspensionRole> roles = new TreeMap<>();
+    Map<String, ServiceSpec> specs = new TreeMap<>();
     for (FolderScan.Service service : scan.services()) {
       ServiceConf conf = service.conf();
       Path file = service.path().resolve(ServiceConf.FILE_NAME);
@@ -77,20 +77,20 @@ final class ServiceConfChecks {
           boolean promotable = checks.installed(conf, service.path()).promotable();
           String disk = storage.sharedDisk(GroupStorage.Member.of(service));
           gaps.addAll(ofGroup.ofService(service.name().text(), conf.options(), promotable, disk));
-          roles.put(service.name().text(), LapseRules.role(service, promotable));
+          specs.put(service.name().text(), LapseRules.spec(service, promotable));
         }
       } else {
-        roles.put(service.name().text(), LapseRules.role(service, false));
+        specs.put(service.name().text(), LapseRules.spec(service, false));
       }
       String misfit = ShortLeases.misfit(configuration, group, conf.options().type());
       if (misfit != null) {
         problems.add(new Problem(Severity.WARNING, service.path().toString(), 1, 1, misfit));
       }
     }
-    if (roles.size() < scan.services().size()) {
+    if (specs.size() < scan.services().size()) {
       lapseRules.addUnchecked(group);
-    } else if (!roles.isEmpty()) {
-      lapseRules.add(group, roles);
+    } else if (!specs.isEmpty()) {
+      lapseRules.add(group, specs);
     }
     String text =
         GatewayServices.missingAddress(

@@ -21,6 +21,7 @@ class ConfigCheckGroupsTest {
             + group("off", "", run + "suspend false")
             + group("plain", "", run)
             + group("shared", "", run + "role any")
+            + group("jobs", "", "type systemd\nunit app.service")
             + group("db", "", "replicated true")
             + group("left", "leftovers 10.0.0.9", run + "suspend true");
     Files.writeString(folder.resolve("db/s/.template"), "template postgresql { }");
@@ -32,12 +33,13 @@ class ConfigCheckGroupsTest {
         .contains(
             "db: suspended (s is frozen if koi has started it)",
             "frozen: suspended (s is frozen)",
+            "jobs: demoted, because s has the systemd unit app.service, which koi cannot suspend",
             "off: demoted, because s has `suspend false`",
             "plain: demoted, because s is not known to be safe to freeze",
             "shared: suspended (s keeps running)",
             "left: demoted, because the group has leftovers");
     assertThat(check(groups).out())
-        .contains("frozen, left, off, plain, shared: demoted, because a suspension needs");
+        .contains("frozen, jobs, left, off, plain, shared: demoted, because a suspension needs");
   }
 
   @Test
