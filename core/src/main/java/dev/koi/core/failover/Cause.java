@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 /** Why a master was replaced. The words are part of the JSON and of the metrics. */
 public enum Cause {
   NODE_LOST("node-lost", false, "%s stopped renewing its lease: it crashed, hung or was cut off"),
-  DAEMON_LOST("daemon-lost", false, "The daemon on %s died or hung while its machine kept running"),
+  DAEMON_LOST("daemon-lost", false, "The daemon on %s died or hung, or its machine stood still"),
   LEASE_LOST(
       "lease-lost", false, "%s demoted itself because no quorum confirmed its lease in time"),
   SERVICE_FAILED("service-failed", false, "A service failed on %s"),

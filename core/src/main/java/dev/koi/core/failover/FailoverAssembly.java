@@ -106,7 +106,8 @@ public final class FailoverAssembly {
     for (Epoch epoch : ended) {
       RecentEvents own = events.in(epoch);
       if (hadMaster(own) && own.coded(EventDetails.REMOVED).first() == null) {
-        found.add(new FailoverAssembly(group, events, cluster, epoch).assemble());
+        FailoverAssembly assembly = new FailoverAssembly(group, events, cluster, epoch);
+        Stream.ofNullable(assembly.assemble()).forEach(found::add);
       }
     }
     events.of(What.RESUMED).all().forEach(told -> found.add(resumption(group, told)));
@@ -214,7 +215,8 @@ public final class FailoverAssembly {
         open.startUnobserved());
   }
 
-  private Failover assemble() {
+  /** Null if nothing was interrupted. */
+  private @Nullable Failover assemble() {
     Told promoted = nextPromotion(events, epoch);
     if (promoted != null && promoted.at().isBefore(first.at())) {
       return endedAfterwards(promoted);
@@ -254,6 +256,9 @@ public final class FailoverAssembly {
       order = rollOut == null || daemonStoppedSince(rollOut) ? null : rollOut;
       cause = order == null ? cause : Cause.ROLL_OUT;
     }
+    if (madeWayForFirstService(cause, order)) {
+      return null;
+    }
     Duration pause = pause(cause, began);
     EventDetail ordered = order == null ? EventDetail.NONE : order.happening().detail();
     String why =
@@ -266,6 +271,7 @@ public final class FailoverAssembly {
                     + (suspended == null ? "demoted itself." : "was suspended.")
                 : ".")
             + (pause.isZero() ? "" : " Its daemon did not run for " + English.millis(pause) + ".")
+            + (cause == Cause.DAEMON_LOST ? interruptedMove() : "")
             + loss(attempts);
     Failover.End end = null;
     if (promoted != null) {
@@ -300,6 +306,31 @@ public final class FailoverAssembly {
         all,
         evidence,
         !isStartObserved(fault));
+  }
+
+  /**
+   * Whether an apply stopped a master that served nothing: it ran no script from its promotion to
+   * its demotion. The order may be forgotten before the group's events are, and that must not add
+   * an entry.
+   */
+  private boolean madeWayForFirstService(Cause cause, @Nullable Told order) {
+    RecentEvents own = events.in(epoch);
+    Told promoted = own.of(What.PROMOTED).first();
+    if (promoted == null
+        || own.all().stream().anyMatch(told -> !told.happening().detail().scripts().isEmpty())) {
+      return false;
+    }
+    return order == null
+        ? cause == Cause.DEMOTE || (cause == Cause.STOP && !daemonStoppedSince(promoted))
+        : cause == Cause.ROLL_OUT && order.happening().detail().code().startsWith("apply,");
+  }
+
+  /** A sentence on the move that had recalled the old master, after a space; else nothing. */
+  private String interruptedMove() {
+    Told order = ending.coded(Cause.MOVE.word()).first() == null ? null : order(Cause.MOVE);
+    return order == null
+        ? ""
+        : " A move was under way (koi " + order.happening().detail().code() + ").";
   }
 
   /**

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 /** The causes, steps and outages of "koi failovers" in docs/reference/failovers.md. */
 class FailoverAssemblyTest {
 
-  private static final String A_IS_MASTER = "0 a promoted 1\n";
+  private static final String A_IS_MASTER = "0 a promoted 1 ran=pg/promote,1000,900\n";
 
   private static final String MOVE =
       """
@@ -92,6 +92,28 @@ class FailoverAssemblyTest {
             "grant b 130+10 <granted b>",
             "promotion b 140+200",
             "pg/promote b 140+190");
+  }
+
+  @Test
+  void aTakedownByTheGuardsMayBeAPauseOfTheMachineAndNamesTheMoveThatItInterrupted() {
+    String end = "10900 c released 1 a code=daemon-lost\n" + B_TAKES_OVER;
+    String why = "The daemon on a died or hung, or its machine stood still.";
+    assertThat(failover(end).why()).isEqualTo(why);
+    Failover moved = failover("9990 order move db b\n10000 c recalled 1 a code=move\n" + end);
+    assertThat(moved.cause()).isEqualTo("daemon-lost");
+    assertThat(moved.why()).isEqualTo(why + " A move was under way (koi move db b).");
+  }
+
+  @Test
+  void anApplyThatStopsAMasterWithoutServicesIsNoOutage() {
+    String apply = "9000 order apply, revision 1\n";
+    String recall = "0 a promoted 1\n10000 c recalled 1 a code=demote\n";
+    String demoted = recall + "10010 a demoted 1";
+    assertThat(assemble(apply + recall)).isEmpty();
+    assertThat(assemble(apply + demoted + "\n" + B_TAKES_OVER)).isEmpty();
+    assertThat(assemble(demoted)).as("the order is forgotten").isEmpty();
+    assertThat(assemble(apply + demoted + " ran=pg/demote,5,5")).hasSize(1);
+    assertThat(assemble("9990 order demote --group db\n" + demoted)).hasSize(1);
   }
 
   @Test
