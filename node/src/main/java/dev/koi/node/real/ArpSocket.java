@@ -1,5 +1,7 @@
 package dev.koi.node.real;
 
+import static dev.koi.node.real.Libc.call;
+import static dev.koi.node.real.Libc.link;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
@@ -64,10 +66,6 @@ final class ArpSocket implements AutoCloseable {
   private final MemorySegment source = arena.allocate(ADDRESS_BYTES, 4);
   private final MemorySegment sourceSize = arena.allocate(JAVA_INT);
   private final int socket;
-
-  private interface Downcall {
-    long run() throws Throwable;
-  }
 
   /** It receives nothing before it is bound. */
   ArpSocket() throws IOException {
@@ -166,23 +164,5 @@ final class ArpSocket implements AutoCloseable {
   @Override
   public void close() {
     call(() -> (int) CLOSE.invokeExact(errno, socket));
-  }
-
-  private static long call(Downcall downcall) {
-    try {
-      return downcall.run();
-    } catch (RuntimeException | Error e) {
-      throw e;
-    } catch (Throwable impossible) { // a downcall throws nothing of its own
-      throw new IllegalStateException(impossible);
-    }
-  }
-
-  private static MethodHandle link(String name, FunctionDescriptor descriptor) {
-    Linker linker = Linker.nativeLinker();
-    return linker.downcallHandle(
-        linker.defaultLookup().findOrThrow(name),
-        descriptor,
-        Linker.Option.captureCallState("errno"));
   }
 }

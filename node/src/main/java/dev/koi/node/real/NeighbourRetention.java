@@ -13,6 +13,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 /**
  * Has the interfaces that lead to other nodes keep their neighbours' MAC addresses without a
@@ -23,6 +24,11 @@ final class NeighbourRetention {
   private static final int MAX_ADDRESSES = 2048;
 
   private final Set<InetAddress> seen = new HashSet<>();
+  private final Consumer<String> warnings;
+
+  /** Only the worker uses it. */
+  private final Set<String> warned = new HashSet<>();
+
   private final Executor worker =
       new ThreadPoolExecutor(
           0,
@@ -31,6 +37,10 @@ final class NeighbourRetention {
           TimeUnit.SECONDS,
           new LinkedBlockingQueue<>(),
           new BackgroundThreads("koi-neighbours"));
+
+  NeighbourRetention(Consumer<String> warnings) {
+    this.warnings = warnings;
+  }
 
   /** From the loop's thread, for each datagram that has a route. */
   void sentTo(InetSocketAddress peer) {
@@ -43,18 +53,36 @@ final class NeighbourRetention {
     }
   }
 
-  private static void retain(InetSocketAddress peer) {
+  private void retain(InetSocketAddress peer) {
+    boolean ipv4 = peer.getAddress() instanceof Inet4Address;
     String setting =
-        peer.getAddress() instanceof Inet4Address
-            ? "ipv4/conf/%s/arp_evict_nocarrier"
-            : "ipv6/conf/%s/ndisc_evict_nocarrier";
+        ipv4 ? "net/ipv4/conf/%s/arp_evict_nocarrier" : "net/ipv6/conf/%s/ndisc_evict_nocarrier";
+    String all = setting.formatted("all");
+    Path ofAll = Path.of("/proc/sys", all);
     try {
       NetworkInterface device = LinkProbe.interfaceTo(peer);
-      if (device != null) {
-        Files.writeString(Path.of("/proc/sys/net", setting.formatted(device.getName())), "0");
+      // Before Linux 5.16 there is no such setting. It is off if it is off for all or for the device.
+      if (device == null || !Files.exists(ofAll) || isOff(ofAll)) {
+        return;
       }
-    } catch (IOException _) {
-      // Without root, or before Linux 5.16, a lost carrier keeps its cost of up to a second more.
+      if (ipv4) {
+        InterfaceSettings.requestOff(device.getIndex(), InterfaceSettings.ARP_EVICT_NOCARRIER);
+      }
+      Path ofDevice = Path.of("/proc/sys", setting.formatted(device.getName()));
+      if (!isOff(ofDevice)) {
+        Files.writeString(ofDevice, "0");
+      }
+    } catch (IOException e) {
+      if (warned.add(all)) {
+        warnings.accept(
+            ("A link that is lost for 1 s can cause a failover, because koinode cannot turn %s off"
+                    + " (%s). Run `sysctl -w %s=0`, or give the container that setting.")
+                .formatted(ofAll.getFileName(), e.getMessage(), all.replace('/', '.')));
+      }
     }
+  }
+
+  private static boolean isOff(Path setting) throws IOException {
+    return Files.readAllLines(setting).contains("0");
   }
 }

@@ -102,8 +102,8 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
   }
 
   /** Starts a {@link NeighbourRetention}. Call it before the first datagram is sent. */
-  public void retainNeighbours() {
-    neighbours = new NeighbourRetention();
+  public void retainNeighbours(Consumer<String> warnings) {
+    neighbours = new NeighbourRetention(warnings);
   }
 
   private record Opened(

@@ -108,7 +108,7 @@ final class House implements AutoCloseable {
       Addresses addresses = Addresses.of(plan.configuration().cluster().transport());
       datagrams = doors.opened(UdpDatagrams.open(udp(node, addresses), loop));
       if (plan.configuration().cluster().allowsSuspension()) {
-        datagrams.retainNeighbours();
+        datagrams.retainNeighbours(line -> outside.journal().say(Level.WARN, line));
       }
       NoPrograms none = outside.hosted() ? new NoPrograms(loop) : null;
       Folders folders = none != null ? none : doors.opened(new RealFolders(RESCAN, guard, loop));
