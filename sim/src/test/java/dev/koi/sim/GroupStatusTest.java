@@ -27,6 +27,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.TreeMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -108,6 +109,42 @@ class GroupStatusTest {
         .containsExactlyInAnyOrder(
             "c: Its settings of web differ from the cluster's, which are in force",
             "c: Listed as a runner of db, which its koi.conf does not have");
+  }
+
+  @Test
+  void aMasterThatKeepsEarlierTimesIsNamedUntilItsGroupMoves() {
+    var services = List.of(Distance.service("s", null, Distance.ALL));
+    var groups = new Shape.Groups(withProfile("fast"), false);
+    GroupCluster cluster =
+        new GroupCluster(new Site(3, 3, services, true, true, true, false, 0, groups), _ -> {});
+    cluster.move("g1", "a");
+    long before = failoverMillis(cluster);
+
+    for (String node : List.of("a", "b", "c")) {
+      cluster.node(node).installation().write(withProfile("normal"));
+      cluster.await(cluster.send(node, Request.of(Command.RECONFIGURE)));
+    }
+    cluster.settle();
+
+    assertThat(cluster.status().problems())
+        .filteredOn(problem -> problem.text().startsWith("The master of g1 keeps"))
+        .singleElement()
+        .satisfies(problem -> assertThat(problem.commands()).contains("koi move g1 NODE"));
+    assertThat(failoverMillis(cluster)).isEqualTo(before);
+
+    cluster.move("g1", "b");
+    assertThat(cluster.problems()).noneMatch(line -> line.contains("of g1 keeps"));
+    assertThat(failoverMillis(cluster)).isGreaterThan(before);
+  }
+
+  private static GroupLayout withProfile(String profile) {
+    var section = new GroupLayout.Section(profile, false, List.of(), List.of(), 0);
+    return new GroupLayout(new TreeMap<>(Map.of(new GroupName("g1"), section)), GroupName.DEFAULT);
+  }
+
+  private static long failoverMillis(GroupCluster cluster) {
+    Response shown = cluster.ask(Request.ofGroup(Command.GROUP_SHOW, "g1", null));
+    return requireNonNull(shown.groups()).groups().getFirst().settings().failoverAfterMillis();
   }
 
   @Test

@@ -14,6 +14,7 @@ import dev.koi.config.info.Entries;
 import dev.koi.config.info.Entry;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.guard.Leftover;
+import dev.koi.core.lease.Timing;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.NodePlan;
 import dev.koi.services.definition.Definition;
@@ -22,6 +23,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /**
  * What the definition's settings change on this node.
@@ -83,6 +86,14 @@ record SettingsPlan(
         .filter(p -> overlaps.stream().noneMatch(overlap -> overlap.text().equals(p.text())))
         .forEach(p -> warnings.add(words(p, own)));
     overlaps.forEach(overlap -> warnings.add(overlap.toString()));
+    List<GroupName> retimed = retimed(configuration, changed);
+    if (!retimed.isEmpty()) {
+      warnings.add(
+          "the new times of %s apply only from the next move or failover: run `koi move %s NODE` afterwards"
+              .formatted(
+                  retimed.stream().map(GroupName::text).collect(Collectors.joining(", ")),
+                  retimed.size() == 1 ? retimed.getFirst() : "GROUP"));
+    }
     List<Changed> changes = running.changesTo(next);
     List<String> keys =
         new ArrayList<>(changes.stream().map(Changed::key).limit(MAX_KEYS).toList());
@@ -90,6 +101,22 @@ record SettingsPlan(
       keys.add((changes.size() - MAX_KEYS) + " more");
     }
     return new SettingsPlan(text, reload(changes, changed), keys, changed, List.of(), warnings);
+  }
+
+  /** The existing groups whose lease changes. An epoch keeps the lease of its grant. */
+  private static List<GroupName> retimed(Configuration before, Configuration after) {
+    Map<GroupName, Timing> earlier = leases(before);
+    return leases(after).entrySet().stream()
+        .filter(each -> !each.getValue().equals(earlier.getOrDefault(each.getKey(), each.getValue())))
+        .map(Map.Entry::getKey)
+        .toList();
+  }
+
+  private static Map<GroupName, Timing> leases(Configuration configuration) {
+    Map<GroupName, Timing> leases = new TreeMap<>();
+    leases.put(GroupName.DEFAULT, configuration.time().lease());
+    configuration.groups().sections().forEach((name, group) -> leases.put(name, group.lease()));
+    return leases;
   }
 
   /** The parser refuses these too, but a node's folders and choices must not depend on that. */

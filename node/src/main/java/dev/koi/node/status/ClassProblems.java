@@ -124,8 +124,8 @@ final class ClassProblems {
                     group + " is held by " + TimingText.of(holder.timing()) + ", and the settings here say "
                         + TimingText.of(here),
                     cluster.self().settings().name().text(),
-                    "a recent change applies to each group from its next move or failover; otherwise set the"
-                        + " same values on every node").inGroup(group));
+                    "after a recent change, run `koi move default NODE`; otherwise set the same values on"
+                        + " every node").inGroup(group));
           }
         });
   }

@@ -3,6 +3,7 @@ package dev.koi.node.status;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
+import dev.koi.core.agreed.Holder;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupDigests;
 import dev.koi.core.message.GroupReport;
@@ -15,6 +16,7 @@ import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.runner.ScriptDigests;
 import dev.koi.core.status.Groups;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.TimingText;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.StatusView.Problem;
 import java.util.ArrayList;
@@ -54,6 +56,7 @@ final class GroupProblems {
               .toList();
       problems.maintenance(group);
       problems.settings(group, runners);
+      problems.earlierTimes(group);
       problems.scriptsOfOlderNodes(group, runners);
     }
     List<Problem> all = new ArrayList<>();
@@ -224,6 +227,21 @@ final class GroupProblems {
                     group,
                     "add the group to its koi.conf, then run `koi reconfigure " + node + "`")));
       }
+    }
+  }
+
+  /** An epoch keeps the lease of its grant. {@link ClassProblems} covers a group without settings. */
+  private void earlierTimes(GroupName group) {
+    GroupSpec spec = agreed.spec().group(group);
+    Holder holder = agreed.group(group).holder();
+    if (spec != null && !spec.removed() && holder != null && !holder.timing().equals(spec.timing())) {
+      add(
+          group,
+          Problem.of(
+              ProblemKind.GROUP_SETTINGS_DIFFER,
+              "The master of %s keeps " + TimingText.difference(holder.timing(), spec.timing()),
+              null,
+              "run `koi move GROUP NODE`: the settings apply from the next move or failover"));
     }
   }
 

@@ -9,6 +9,7 @@ import dev.koi.core.elector.Candidates;
 import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.lease.Timing;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ServiceReport;
@@ -112,13 +113,15 @@ final class GroupViews {
     GroupSpec declared = agreed.spec().groups().get(name);
     GroupSpec spec =
         declared == null ? GroupSpec.of(cluster.self().configuration().time().lease()) : declared;
+    Holder holder = agreed.group(name).holder();
+    Timing inForce = holder == null ? spec.timing() : holder.timing();
     Duration failback = spec.failback();
     return new GroupsView.Settings(
         spec.type().name().toLowerCase(Locale.ROOT),
         spec.origin().name().toLowerCase(Locale.ROOT),
-        spec.timing().kind().word(),
-        spec.timing().soft().toMillis(),
-        spec.timing().electorWait().toMillis(),
+        inForce.kind().word(),
+        inForce.soft().toMillis(),
+        inForce.electorWait().toMillis(),
         spec.runners().stream().map(NodeName::text).toList(),
         spec.prefer().stream().map(NodeName::text).toList(),
         failback == null ? null : (Long) failback.toMillis(),

@@ -48,6 +48,21 @@ class SettingsInstallTest {
   }
 
   @Test
+  void aPlanNamesTheGroupsWhoseNewTimesNeedAMove() throws IOException {
+    TestNode node =
+        new TestNode(
+            folder,
+            "group jobs { folder \"@/jobs\" }\ngroup own { profile fast folder \"@/own\" }");
+    assertThat(node.plan("time { profile relaxed }").settings.warnings())
+        .filteredOn(line -> line.contains("koi move"))
+        .singleElement()
+        .asString()
+        .contains("of default, jobs apply", "`koi move GROUP NODE`");
+    assertThat(node.plan("service { start_timeout 9s }\ngroup added { }").settings.warnings())
+        .noneMatch(line -> line.contains("koi move"));
+  }
+
+  @Test
   void configSetNamesTheDefinitionForAKeyThatItOverrides() throws Exception {
     TestNode node = new TestNode(folder, "");
     node.apply("service { start_timeout 9s }\ngroup web { }");
