@@ -13,7 +13,8 @@ public final class TimingText {
     return held.electorWait().equals(configured.electorWait())
         ? of(held) + ", and the settings say " + of(configured)
         : "a failover after %s, and the settings say %s"
-            .formatted(Durations.text(held.electorWait()), Durations.text(configured.electorWait()));
+            .formatted(
+                Durations.text(held.electorWait()), Durations.text(configured.electorWait()));
   }
 
   public static String of(Timing timing) {

@@ -107,7 +107,8 @@ record SettingsPlan(
   private static List<GroupName> retimed(Configuration before, Configuration after) {
     Map<GroupName, Timing> earlier = leases(before);
     return leases(after).entrySet().stream()
-        .filter(each -> !each.getValue().equals(earlier.getOrDefault(each.getKey(), each.getValue())))
+        .filter(
+            each -> !each.getValue().equals(earlier.getOrDefault(each.getKey(), each.getValue())))
         .map(Map.Entry::getKey)
         .toList();
   }

@@ -61,7 +61,8 @@ final class NeighbourRetention {
     Path ofAll = Path.of("/proc/sys", all);
     try {
       NetworkInterface device = LinkProbe.interfaceTo(peer);
-      // Before Linux 5.16 there is no such setting. It is off if it is off for all or for the device.
+      // Before Linux 5.16 there is no such setting. It is off if it is off for all or for the
+      // device.
       if (device == null || !Files.exists(ofAll) || isOff(ofAll)) {
         return;
       }

@@ -230,11 +230,16 @@ final class GroupProblems {
     }
   }
 
-  /** An epoch keeps the lease of its grant. {@link ClassProblems} covers a group without settings. */
+  /**
+   * An epoch keeps the lease of its grant. {@link ClassProblems} covers a group without settings.
+   */
   private void earlierTimes(GroupName group) {
     GroupSpec spec = agreed.spec().group(group);
     Holder holder = agreed.group(group).holder();
-    if (spec != null && !spec.removed() && holder != null && !holder.timing().equals(spec.timing())) {
+    if (spec != null
+        && !spec.removed()
+        && holder != null
+        && !holder.timing().equals(spec.timing())) {
       add(
           group,
           Problem.of(
