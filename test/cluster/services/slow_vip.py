@@ -1,6 +1,7 @@
 """Services of type vip in a cluster, as a client sees them."""
 
 import re
+import time
 import unittest
 
 from harness.case import LONG_LEASE, ClusterCase
@@ -95,6 +96,33 @@ class VipTest(ClusterCase):
         finally:
             ip(self.site, "client", f"address del {V4}/24 dev front")
         self.served()
+
+
+class LostLinkTest(ClusterCase):
+    """The clients' network loses its link, while the lease is renewed over another one."""
+
+    cluster = 'electors "a, b, c"'
+    rest = LONG_LEASE.replace("lease_hard 6s", "lease_hard 20s")
+
+    @classmethod
+    def build(cls):
+        cls.site.use_cgroups()
+        super().build()
+        add_vips(cls.site, [V4])
+
+    def test_the_master_waits_for_its_link_as_long_as_the_electors_wait_for_a_master(self):
+        if self.site.cgroups is None:
+            self.skipTest("no cgroup v2")
+        master = self.settle()
+        self.eventually(lambda: holders(self.site, V4) == [master], "the master has the address")
+        self.eventually(lambda: self.site[master].koi("upgrade", "finalize").returncode == 0, "level 6")
+        before = self.site[master].status()["groups"][0]["epoch"]
+        self.site.network.unplug(master, "front")
+        time.sleep(8)  # twice lease_soft
+        self.site.network.heal()
+        self.assertEqual(master, self.settle())
+        self.assertEqual(before, self.site[master].status()["groups"][0]["epoch"])
+        self.assertEqual([master], holders(self.site, V4))
 
 
 class EarlyProbeTest(ClusterCase):
