@@ -86,21 +86,22 @@ record SettingsPlan(
         .filter(p -> overlaps.stream().noneMatch(overlap -> overlap.text().equals(p.text())))
         .forEach(p -> warnings.add(words(p, own)));
     overlaps.forEach(overlap -> warnings.add(overlap.toString()));
+    List<Changed> changes = running.changesTo(next);
+    NodePlan.Reload reload = reload(changes, changed);
     List<GroupName> retimed = retimed(configuration, changed);
-    if (!retimed.isEmpty()) {
+    if (!retimed.isEmpty() && reload != NodePlan.Reload.RESTART) { // a restart begins new epochs
       warnings.add(
           "the new times of %s apply only from the next move or failover: run `koi move %s NODE` afterwards"
               .formatted(
                   retimed.stream().map(GroupName::text).collect(Collectors.joining(", ")),
                   retimed.size() == 1 ? retimed.getFirst() : "GROUP"));
     }
-    List<Changed> changes = running.changesTo(next);
     List<String> keys =
         new ArrayList<>(changes.stream().map(Changed::key).limit(MAX_KEYS).toList());
     if (changes.size() > MAX_KEYS) {
       keys.add((changes.size() - MAX_KEYS) + " more");
     }
-    return new SettingsPlan(text, reload(changes, changed), keys, changed, List.of(), warnings);
+    return new SettingsPlan(text, reload, keys, changed, List.of(), warnings);
   }
 
   /** The existing groups whose lease changes. An epoch keeps the lease of its grant. */
