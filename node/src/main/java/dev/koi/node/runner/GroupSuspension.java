@@ -33,7 +33,6 @@ final class GroupSuspension {
   private final Set<ServiceName> startedInBase = new TreeSet<>();
 
   private Interruption interruption = Interruption.NONE;
-  private @Nullable Moment lastAnswered;
   private @Nullable RunnerState judged;
   private Suspension.@Nullable Scope scope;
 
@@ -132,12 +131,23 @@ final class GroupSuspension {
     } else if (worker.holder().isSuspended(guards.suspension(), now)) {
       interruption = interruption.suspended(answered, worker.hearsLeader(), lease.timing(), now);
     } else if (!interruption.isUnderWay() || isRestored()) {
-      if (lastAnswered != null && hasFeatureLevel()) {
-        interruption = interruption.renewedAfter(answered.since(lastAnswered), lease.timing(), now);
-      }
       interruption = interruption.serving(now);
     }
-    lastAnswered = answered;
+  }
+
+  /**
+   * Takes every answered renewal, since an idle group is not updated between them. Returns whether
+   * it has ended a silence that must be reported (SAFETY S7).
+   */
+  boolean renewed(RunnerLease before, RunnerLease after, Moment now) {
+    Moment previous = before.answered();
+    Moment answered = after.answered();
+    if (previous == null || answered == null || !hasFeatureLevel()) {
+      return false;
+    }
+    Interruption earlier = interruption;
+    interruption = earlier.renewedAfter(answered.since(previous), after.timing(), now);
+    return !interruption.equals(earlier);
   }
 
   private boolean isRestored() {

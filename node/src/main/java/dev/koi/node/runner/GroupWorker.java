@@ -507,7 +507,8 @@ final class GroupWorker implements WorkerState {
     }
     holder = next;
     guards.renewed(after);
-    return !settled
+    return suspension.renewed(before, after, now)
+        || !settled
         || lease.contested()
         || (lease.pinned() && !after.isDisarmed())
         || after.arming() != before.arming();
