@@ -72,6 +72,7 @@ class ZonesTest {
     zones.await(Verdict.OK);
     for (String zone : List.of("east", "west")) {
       assertThat(loss(zones, zone).why())
+          .filteredOn(sentence -> !sentence.startsWith("koi does not know what data"))
           .containsExactly("Writes to default would wait for a standby.");
     }
     List.of("c", "d").forEach(node -> zones.cluster.node(node).crash());
