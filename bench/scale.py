@@ -25,7 +25,7 @@ import sys
 import time
 from pathlib import Path
 
-from bench import report, scale_report, scale_traffic
+from bench import report, scale_reads, scale_report, scale_traffic
 from bench.processes import cpu_seconds, guards, resident_mb
 from bench.scale_report import Result
 from bench.scale_site import LARGE_REAL_TIME, NORMAL, RELAXED, Site, if_allowed
@@ -116,6 +116,8 @@ def measure(site: Site, rest: float, seconds: float) -> Result:
     holding = set(site.records().holders().values())
     idle = [site.port_of[name] for name in site.runners if name not in holding]
     status = statistics.median(status_millis(leader) for _ in range(5))
+    answer_millis = scale_reads.single_status(leader)
+    polled_wait_millis = scale_reads.longest_wait_beside_readers(leader)
     await_masters(site)
     false_failovers = site.records().demotions(idle_since)
 
@@ -151,6 +153,8 @@ def measure(site: Site, rest: float, seconds: float) -> Result:
         runner_bytes=statistics.mean(port_bytes[port] for port in idle) / sample,
         dropped=dropped,
         status_millis=status,
+        answer_millis=answer_millis,
+        polled_wait_millis=polled_wait_millis,
         lost_masters=len(lost),
         failover_millis=1000 * failover,
         after_lease_millis=1000 * (failover - site.profile.wait + site.profile.renew),

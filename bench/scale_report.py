@@ -31,6 +31,8 @@ class Result:
     runner_bytes: float
     dropped: int
     status_millis: float
+    answer_millis: float
+    polled_wait_millis: float
     lost_masters: int
     failover_millis: float
     after_lease_millis: float
@@ -99,6 +101,8 @@ ROWS: list[tuple[str, Callable[[Result], str]]] = [
     ("bytes a second, to and from an idle runner", lambda r: f"{r.runner_bytes:,.0f} B"),
     ("datagrams dropped while idle", lambda r: f"{r.dropped:,}"),
     ("`koi status`, the whole command", lambda r: f"{r.status_millis:,.0f} ms"),
+    ("the leader's answer with the whole status", lambda r: f"{r.answer_millis:,.0f} ms"),
+    ("longest wait of other work while 20 clients poll it", lambda r: f"{r.polled_wait_millis:,.0f} ms"),
     ("masters lost at once", lambda r: f"{r.lost_masters}"),
     ("from the loss to the last promote", lambda r: f"{r.failover_millis:,.0f} ms"),
     ("from the leases' end to the last promote", lambda r: f"{r.after_lease_millis:,.0f} ms"),
@@ -132,6 +136,7 @@ def targets(results: list[Result]) -> list[tuple[str, bool]]:
         "no master is demoted when the leader is lost": lambda r: r.moved_with_leader == 0,
         "the leader needs less than 60 % of a core": lambda r: r.leader_cpu_percent < 60,
         "lost masters are replaced within 2 s after their leases end": lambda r: r.after_lease_millis <= 2000,
+        "the leader answers a status within 50 ms": lambda r: r.answer_millis < 50,
         "an idle runner adds at most 20 datagrams a second": lambda r: r.runner_datagrams <= 20,
     }
     if few.runners < TARGETS_FROM:

@@ -843,11 +843,13 @@ public final class Elector {
   /** The highest epoch that anyone has on disk, promised, or agreed to. */
   private Epoch highest(GroupName name, GroupState group) {
     Epoch highest = group.epoch();
-    for (Peer peer : at.heard().peers().values()) {
+    for (Peer peer : at.heard().reporting(name)) {
       GroupReport report = peer.group(name);
+      highest = report == null ? highest : highest.max(report.highest());
+    }
+    for (Peer peer : at.heard().peers().values()) {
       Promise promise = peer.promise(name);
       Agreed copy = peer.heartbeat().agreed();
-      highest = report == null ? highest : highest.max(report.highest());
       highest = promise == null ? highest : highest.max(promise.epoch());
       highest = copy == null ? highest : highest.max(copy.group(name).epoch());
     }

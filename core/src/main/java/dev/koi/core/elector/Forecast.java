@@ -23,6 +23,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -137,8 +138,9 @@ public final class Forecast {
   }
 
   public static List<GroupName> heldBy(Situation at, NodeId node) {
-    return at.agreed().groups().keySet().stream()
-        .filter(name -> at.agreed().group(name).isHeldBy(node))
+    return at.agreed().groups().entrySet().stream()
+        .filter(group -> group.getValue().isHeldBy(node))
+        .map(Map.Entry::getKey)
         .toList();
   }
 

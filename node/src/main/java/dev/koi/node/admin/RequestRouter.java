@@ -9,6 +9,7 @@ import dev.koi.node.admin.Forwarded.Question;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
+import dev.koi.node.port.Clock;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Replies;
 import dev.koi.node.quorum.Backend;
@@ -34,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -62,6 +64,7 @@ public final class RequestRouter {
   private final StoreDesk store;
   private final Waits waits;
   private final RequestRelay relay;
+  private final ReadQueue reads;
   private final Map<Long, Passed> passed = new HashMap<>();
   private final Forwarded forwarded = new Forwarded();
   private final Deadlines deadlines = new Deadlines();
@@ -99,6 +102,7 @@ public final class RequestRouter {
       Post post,
       Replies replies,
       Entropy entropy,
+      Clock clock,
       AnswerPager pager,
       ConfigReloader reloader,
       Backend backend,
@@ -113,6 +117,7 @@ public final class RequestRouter {
     this.store = new StoreDesk(cluster, backend, new StoreAudit(diary::info));
     this.relay = new RequestRelay(post);
     this.waits = new Waits(cluster);
+    this.reads = new ReadQueue(clock::now, self.began());
     this.latest = self.began();
     register(store);
   }
@@ -387,6 +392,7 @@ public final class RequestRouter {
 
   /** This node stops: whoever waits is told so. */
   public void leave() {
+    reads.close();
     handlers.forEach(RequestHandler::close);
     for (Passed question : passed.values()) {
       boolean store = StoreDesk.isFor(question.request());
@@ -399,6 +405,7 @@ public final class RequestRouter {
   public void step(Moment now) {
     latest = now;
     handlers.forEach(handler -> handler.step(now));
+    reads.step(now);
     pager.step(now);
     forwarded.step(now);
     relay.step(now);
@@ -409,7 +416,7 @@ public final class RequestRouter {
   }
 
   public Moment nextWake(Moment now, Moment atLatest) {
-    Moment next = deadlines.nextWake(atLatest);
+    Moment next = deadlines.nextWake(reads.nextWake(atLatest));
     for (RequestHandler handler : handlers) {
       next = handler.nextWake(now, next);
     }
@@ -423,7 +430,7 @@ public final class RequestRouter {
   private void pass(long id, Passed question, Moment now) {
     if (!now.isBefore(question.until())) {
       passed.remove(id);
-      reply(question.connection(), unanswered(question.request(), now));
+      replyAlone(question, now);
       return;
     }
     Moment sent = question.sent();
@@ -515,7 +522,17 @@ public final class RequestRouter {
     Consumer<Response> back = response -> tell(asker, response);
     Moment deadline = now.plus(waits.patience(request));
     RequestHandler handler = byCommand.get(request.command());
-    if (handler != null) {
+    if (handler != null && ReadQueue.COMMANDS.contains(request.command())) {
+      BiConsumer<Moment, Reply> read =
+          (then, reply) -> {
+            if (isMine(request, then)) {
+              handler.handle(request, deadline, then, reply);
+            } else {
+              reply.again();
+            }
+          };
+      reads.add(asker, request, plainReplyTo(asker, request), read, now);
+    } else if (handler != null) {
       Reply reply =
           handler.keepsDeadline() ? plainReplyTo(asker, request) : replyTo(asker, request);
       handler.handle(request, deadline, now, reply);
@@ -525,6 +542,18 @@ public final class RequestRouter {
       back.accept(
           Response.refused(
               Refusal.FAILED, "This daemon cannot answer " + request.command().word()));
+    }
+  }
+
+  /** This node's own view costs as much as the leader's. */
+  private void replyAlone(Passed question, Moment now) {
+    Request request = question.request();
+    if (ReadQueue.COMMANDS.contains(request.command())) {
+      Here asker = new Here(question.connection(), question.until());
+      BiConsumer<Moment, Reply> read = (then, reply) -> reply.with(unanswered(request, then));
+      reads.add(asker, request, plainReplyTo(asker, request), read, now);
+    } else {
+      reply(question.connection(), unanswered(request, now));
     }
   }
 

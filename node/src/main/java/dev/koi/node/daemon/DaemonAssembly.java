@@ -376,7 +376,15 @@ final class DaemonAssembly {
 
     router =
         new RequestRouter(
-            cluster, post, fromAfar, ports.entropy(), pager, reloading::order, store, diary);
+            cluster,
+            post,
+            fromAfar,
+            ports.entropy(),
+            ports.clock(),
+            pager,
+            reloading::order,
+            store,
+            diary);
     ServiceViews services =
         new ServiceViews(
             cluster,

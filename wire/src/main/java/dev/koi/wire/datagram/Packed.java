@@ -3,6 +3,7 @@ package dev.koi.wire.datagram;
 import com.google.protobuf.ByteString;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.util.zip.Deflater;
 import java.util.zip.DeflaterOutputStream;
 import java.util.zip.InflaterInputStream;
 
@@ -18,11 +19,16 @@ final class Packed {
   /** More than any answer; 64 KiB of deflated zeros would be sixty megabytes. */
   static final int LONGEST = 4 * 1024 * 1024;
 
+  /** The default level would hold the event loop for milliseconds with a text above this size. */
+  private static final int LARGE = 100_000;
+
   private Packed() {}
 
   static ByteString deflate(byte[] text) {
     ByteString.Output out = ByteString.newOutput();
-    try (DeflaterOutputStream deflater = new DeflaterOutputStream(out)) {
+    int level = text.length > LARGE ? Deflater.BEST_SPEED : Deflater.DEFAULT_COMPRESSION;
+    try (Deflater method = new Deflater(level);
+        DeflaterOutputStream deflater = new DeflaterOutputStream(out, method)) {
       deflater.write(text);
     } catch (IOException e) {
       throw new IllegalStateException("memory refused to be written to", e);
