@@ -51,6 +51,16 @@ class RunnerTrafficTest {
   }
 
   @Test
+  void checksThatPassAreNotReported() {
+    GroupCluster cluster = cluster(4);
+    cluster.world.pass(Duration.ofSeconds(11));
+    tap.clear();
+    cluster.world.pass(Duration.ofSeconds(11));
+    assertThat(tap.sent).isNotEmpty();
+    assertThat(tap.of(Message.ReportSeen.class)).isEmpty();
+  }
+
+  @Test
   void idleRunnersTalkToElectorsOnlyAndStillAnswerForTheWholeCluster() {
     GroupCluster cluster = cluster(5);
     Distance world = cluster.world;

@@ -128,7 +128,7 @@ public final class Heard {
     return with(before.reported(report, now));
   }
 
-  /** Whether a report says anything to decide by. Most say that a {@code status} begins or ends. */
+  /** Whether a report says anything to decide by. Most only bring a new position. */
   public boolean isNews(NodeId from, Report report) {
     Peer before = peers.get(from);
     return before != null && !report.decidesLike(before.report());

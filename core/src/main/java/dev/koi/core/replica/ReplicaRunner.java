@@ -79,6 +79,14 @@ public final class ReplicaRunner {
 
   private @Nullable ReplicaConditions at;
   private Stage stage = Stage.DOWN;
+  private boolean busy;
+
+  /** Whether the next monitoring call waits only for its interval. */
+  private boolean monitorsSteadily;
+
+  /** Whether the monitoring call began with a {@code status}, so that the next one can too. */
+  private boolean monitorsWithStatus;
+
   private @Nullable Moment wake;
 
   /** From the grant until the final call after the demotion; null on a standby. */
@@ -139,21 +147,21 @@ public final class ReplicaRunner {
     backups.progressed(launch, text, now);
   }
 
-  /** A standby asks for the master's position. */
-  public void requested(NodeId from, Message.PositionRequest request) {
+  /** A standby asks for the master's position. Returns the reply if that needs no step. */
+  public Message.@Nullable PositionReply requested(NodeId from, Message.PositionRequest request) {
     if (master == null || !master.epoch().equals(request.epoch())) {
-      return;
+      return null;
     }
-    Position last = data.position();
     if (request.nonce() != LagMeter.NONCE) {
       master.requested(from, request);
-    } else if (last != null) {
-      outputs.add(
-          new ReplicaOutput.Send(from, new Message.PositionReply(group, LagMeter.NONCE, last)));
+      return null;
     }
+    Position last = data.position();
+    return last == null ? null : new Message.PositionReply(group, LagMeter.NONCE, last);
   }
 
-  public void replied(Message.PositionReply reply) {
+  /** Returns whether it needs a step. A position for the lag waits for the monitoring call. */
+  public boolean replied(Message.PositionReply reply) {
     if (reply.nonce() == LagMeter.NONCE) {
       lag.masterIsAt(reply.position());
       if (following != null && at != null) {
@@ -163,6 +171,7 @@ public final class ReplicaRunner {
       masterAnswered = true;
       data.record(data.record().masterIsAt(reply.position()));
     }
+    return reply.nonce() != LagMeter.NONCE;
   }
 
   /** The service has left koi on this node, so its data belongs to no epoch (SAFETY D10). */
@@ -233,6 +242,12 @@ public final class ReplicaRunner {
     if (service.stage() != stage && (restarted || service.stage() == Stage.DEMOTING)) {
       forgetService(now);
     }
+    if (service.busy() && !busy && service.stage() == stage && monitorsSteadily) {
+      // Daemon, driver and server then wake once for `status` and `position`.
+      monitorsWithStatus = true;
+      monitors.waitFor(now, Duration.ZERO);
+    }
+    busy = service.busy();
     stage = service.stage();
     if (service.starting()) {
       failures.remove(ReplicaAction.POSITION);
@@ -452,6 +467,7 @@ public final class ReplicaRunner {
 
   private void launch(ReplicatedService service, ReplicaTask task, Moment now) {
     ServiceName name = service.spec().name();
+    monitorsSteadily = false;
     switch (task) {
       case ReplicaTask.Monitor _ -> {
         monitoredUnder = master == null ? null : master.monitorBegins();
@@ -608,8 +624,11 @@ public final class ReplicaRunner {
         || (set != null && set.isChanging())) {
       monitors.backOff(now, c.interval());
     } else {
-      monitors.waitFor(now, c.interval());
+      monitorsSteadily = true;
+      Duration slack = monitorsWithStatus ? c.interval().dividedBy(10) : Duration.ZERO;
+      monitors.waitFor(now, c.interval().plus(slack));
     }
+    monitorsWithStatus = false;
   }
 
   private void answered(ServiceName name, Epoch vacancy, ScriptSlot.Result result, Moment now) {

@@ -230,11 +230,23 @@ public record RunnerState(
     return services.values().stream().map(ServiceRun::report).toList();
   }
 
-  /** The same with the results of the ranking checks. */
-  public List<ServiceReport> report(RunnerSettings settings) {
+  /** For the electors: with the results of the ranking checks, and without quick periodic checks. */
+  public List<ServiceReport> report(RunnerSettings settings, Moment now) {
     return services.values().stream()
-        .map(service -> service.report().with(RankingRule.report(service, goal, settings)))
+        .map(service -> service.report(now).with(RankingRule.report(service, goal, settings)))
         .toList();
+  }
+
+  /** When that report next changes without an input; null if it does not. */
+  public @Nullable Moment reportValidUntil(Moment now) {
+    Moment first = null;
+    for (ServiceRun service : services.values()) {
+      Moment slow = service.checkIsSlowAt();
+      if (slow != null && now.isBefore(slow)) {
+        first = first == null ? slow : first.min(slow);
+      }
+    }
+    return first;
   }
 
   /** Time since a service of the group failed, null if none did since the failures were forgotten. */

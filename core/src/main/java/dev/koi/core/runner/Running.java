@@ -26,6 +26,8 @@ record Running(
     boolean killed,
     @Nullable String progress) {
 
+  static final Duration SLOW_CHECK = Duration.ofMillis(500);
+
   private static final Duration DISK_STALL_TIMEOUT = Duration.ofSeconds(60);
 
   static Running begun(long id, Action action, Script script, Moment now, Duration given) {

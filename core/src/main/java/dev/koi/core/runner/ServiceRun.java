@@ -128,8 +128,25 @@ record ServiceRun(
         && !spec.scripts().containsKey(action);
   }
 
+  /** When the periodic check that runs counts as slow; null if none runs. */
+  @Nullable Moment checkIsSlowAt() {
+    boolean periodic = phase.isUp() && health.answer() != Phase.Answer.UNKNOWN;
+    return running != null && running.action() == Action.STATUS && periodic
+        ? running.begun().plus(Running.SLOW_CHECK)
+        : null;
+  }
+
+  /** Leaves out a periodic check unless it is slow, since each change is sent to all electors. */
+  ServiceReport report(Moment now) {
+    Moment slow = checkIsSlowAt();
+    return slow != null && now.isBefore(slow) ? reportWith(null) : report();
+  }
+
   ServiceReport report() {
-    Action action = running == null ? null : running.action();
+    return reportWith(running == null ? null : running.action());
+  }
+
+  private ServiceReport reportWith(@Nullable Action action) {
     boolean failed = failure != null || spec.disabled();
     boolean doubtful = promotion != null && promotion.doubtful();
     String cause = message == null ? "" : ": " + message;

@@ -66,6 +66,7 @@ abstract class ReplicaFixture {
   long seconds;
 
   boolean starting;
+  boolean checking;
   boolean diskHangs;
   boolean replicated = true;
   Moment now = Moment.ofMillis(0);
@@ -168,7 +169,7 @@ abstract class ReplicaFixture {
     while (changed) {
       var service =
           replicated
-              ? new ReplicatedService(SPEC, settings, stage, starting, starting, facts)
+              ? new ReplicatedService(SPEC, settings, stage, starting || checking, starting, facts)
               : null;
       List<ReplicaOutput> fresh =
           runner.step(

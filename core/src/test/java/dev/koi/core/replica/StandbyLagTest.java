@@ -142,10 +142,22 @@ class StandbyLagTest extends ReplicaFixture {
   void theMasterAnswersWithoutANewCall() {
     promote();
     assertThat(objection(true)).contains("is the master");
-    runner.requested(B.id(), new Message.PositionRequest(GroupName.DEFAULT, held, 0));
+    var reply = runner.requested(B.id(), new Message.PositionRequest(GroupName.DEFAULT, held, 0));
     step();
     assertThat(running).isNull();
-    assertThat(lastSent().message())
-        .isEqualTo(new Message.PositionReply(GroupName.DEFAULT, 0, Position.of(101)));
+    assertThat(reply).isEqualTo(new Message.PositionReply(GroupName.DEFAULT, 0, Position.of(101)));
+  }
+
+  @Test
+  void thePositionIsReadWithEachStatusAndAlsoBesideOneThatHangs() {
+    follow(2);
+    now = now.plus(Duration.ofMillis(400));
+    checking = true;
+    step();
+    assertThat(task()).isInstanceOf(ReplicaTask.Monitor.class);
+    exit(0, "100");
+    assertThat(awaitWake()).isEqualTo(Duration.ofMillis(1100));
+    exit(0, "100");
+    assertThat(awaitWake()).isEqualTo(Duration.ofSeconds(1));
   }
 }

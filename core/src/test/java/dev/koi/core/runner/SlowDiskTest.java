@@ -128,6 +128,21 @@ class SlowDiskTest {
     assertThat(stage.killed).contains(demote);
   }
 
+  @Test
+  void aPeriodicCheckIsReportedOnlyWhenItIsSlow() {
+    beginCheck(30);
+    end("db", Action.STATUS);
+    while (stage.running("db", Action.STATUS) == null) {
+      pass(1);
+    }
+    assertThat(stage.state.report(Stage.SETTINGS, stage.now()).getFirst().action()).isNull();
+    var slow = stage.state.reportValidUntil(stage.now());
+    assertThat(slow).isEqualTo(stage.now().plus(Duration.ofMillis(500)));
+    assertThat(stage.state.report(Stage.SETTINGS, slow).getFirst().action())
+        .isEqualTo(Action.STATUS);
+    assertThat(stage.state.reportValidUntil(slow)).isNull();
+  }
+
   private void stall(long launch, int seconds) {
     for (int i = 0; i < seconds; i++) {
       pass(1);

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the {@link PeersFile} up to date on the members of a cluster that nodes have joined. */
 final class PeersRecorder {
 
+  private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration RETRY = Duration.ofSeconds(30);
   private static final Duration HEARD_WITHIN = Duration.ofSeconds(3);
   private static final Duration SILENT_AFTER = Duration.ofSeconds(10);
@@ -42,6 +43,8 @@ final class PeersRecorder {
   private @Nullable PeersFile saving;
   private long ticket;
   private Moment notBefore;
+  private Moment nextLook;
+  private List<NodeName> lastVoters = List.of();
 
   PeersRecorder(ClusterView cluster, Links links, Ports ports, Diary diary) {
     this.self = cluster.self();
@@ -50,6 +53,7 @@ final class PeersRecorder {
     this.ports = ports;
     this.diary = diary;
     this.notBefore = self.began();
+    this.nextLook = self.began();
   }
 
   void step(KeyValueStore member, Moment now) {
@@ -59,6 +63,12 @@ final class PeersRecorder {
         || !new JoinRecords(member.state().store()).exist()) {
       return;
     }
+    List<NodeName> voters = member.voters();
+    if (voters.equals(lastVoters) && now.isBefore(nextLook)) {
+      return;
+    }
+    lastVoters = voters;
+    nextLook = now.plus(INTERVAL);
     PeersFile current = current(member, now);
     if (!current.equals(saved) && !current.electors().isEmpty()) {
       saving = current;

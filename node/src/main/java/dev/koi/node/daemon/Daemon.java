@@ -106,7 +106,8 @@ public final class Daemon implements Handler {
       return; // a flood of invalid datagrams costs no more than recognising them
     }
     wake = null;
-    if (inbound == null && !(event instanceof Event.Tick)) {
+    boolean check = event instanceof Event.Ended end && node.runner.isPeriodicCheck(end.launch());
+    if (inbound == null && !(event instanceof Event.Tick) && !check) {
       node.heartbeats.stayAwake(now);
     }
     boolean due =

@@ -343,14 +343,8 @@ final class Dispatcher {
         node.prepareRequests.replied(from, r, now);
         due = true;
       }
-      case Message.PositionRequest r -> {
-        node.runner.positionRequested(from, r);
-        due = true;
-      }
-      case Message.PositionReply r -> {
-        node.runner.positionReplied(r);
-        due = true;
-      }
+      case Message.PositionRequest r -> due = node.runner.positionRequested(from, r, now);
+      case Message.PositionReply r -> due = node.runner.positionReplied(r);
 
       case StateSync _, Message.Gone _, Message.Letter _ ->
           throw new IllegalStateException("a node does not send this to itself: " + message);

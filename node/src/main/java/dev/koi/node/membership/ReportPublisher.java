@@ -23,9 +23,7 @@ import java.util.Map;
  */
 public final class ReportPublisher {
 
-  /**
-   * Details wait this long for each service: 500 services change their report 1,000 times a second.
-   */
+  /** Details wait this long for each service: 500 services can change their report all the time. */
   private static final Duration DETAIL_PAUSE = Duration.ofMillis(1);
 
   /** But at least this long, so that details do not keep the electors busy during a failover. */

@@ -233,6 +233,12 @@ public final class GroupSupervisor {
         || workers.values().stream().anyMatch(worker -> worker.handover().isChecking());
   }
 
+  /** Whether this script belongs to a settled group that is being checked. */
+  public boolean isPeriodicCheck(long launch) {
+    GroupWorker worker = ownerOf(launch);
+    return worker != null && worker.isSettled() && worker.handover().isChecking();
+  }
+
   /** See {@link GroupHandover#snapshot}. */
   public List<GroupSnapshot> snapshot(Function<Long, @Nullable Session> take) {
     return workers.values().stream()
@@ -579,8 +585,16 @@ public final class GroupSupervisor {
     }
   }
 
-  public void positionRequested(NodeId from, PositionRequest request) {
-    deliver(workers.get(request.group()), worker -> worker.replica().requested(from, request));
+  /** Returns whether {@link #step} has something to do because of it. */
+  public boolean positionRequested(NodeId from, PositionRequest request, Moment now) {
+    GroupWorker worker = workers.get(request.group());
+    PositionReply known = worker == null ? null : worker.replica().requested(from, request);
+    if (known != null) {
+      post.to(from, known, now);
+    } else if (worker != null) {
+      dirty.add(worker);
+    }
+    return known == null;
   }
 
   public void timersRan(GroupName group, String runs) {
@@ -590,8 +604,14 @@ public final class GroupSupervisor {
     }
   }
 
-  public void positionReplied(PositionReply reply) {
-    deliver(workers.get(reply.group()), worker -> worker.replica().replied(reply));
+  /** Returns whether {@link #step} has something to do because of it. */
+  public boolean positionReplied(PositionReply reply) {
+    GroupWorker worker = workers.get(reply.group());
+    if (worker == null || !worker.replica().replied(reply)) {
+      return false;
+    }
+    dirty.add(worker);
+    return true;
   }
 
   /** The state file was saved. */

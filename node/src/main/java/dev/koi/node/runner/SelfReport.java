@@ -43,6 +43,7 @@ final class SelfReport {
   private final Map<Long, Long> dates = new HashMap<>();
   private @Nullable Basis basis;
   private @Nullable GroupReport latest;
+  private @Nullable Moment validUntil;
   private List<ServiceProblem> folderProblems = List.of();
   private int level;
   private Held.Continuity continuity = Held.Continuity.STEADY;
@@ -159,10 +160,12 @@ final class SelfReport {
     Epoch dead = tenure.durable().dead();
     Basis next = new Basis(services, tenure.marks(), dead, held(services, tenure), able, haunted);
     Duration failed = services.sinceFailure(now);
-    Moment validUntil = scriptProblems.validUntil();
     if (latest == null || !next.isSameAs(basis) || (validUntil != null && !now.isBefore(validUntil))) {
       basis = next;
       update(RunnerProblems.of(services, settings, self.settings().name().text(), now));
+      Moment slow = services.reportValidUntil(now);
+      Moment problems = scriptProblems.validUntil();
+      validUntil = slow == null || (problems != null && problems.isBefore(slow)) ? problems : slow;
       latest =
           self.isRunner()
               ? runner(next, settings, now)
@@ -179,7 +182,7 @@ final class SelfReport {
 
   /** When the report changes without an event; null if it does not. */
   @Nullable Moment validUntil() {
-    return basis == null ? null : scriptProblems.validUntil();
+    return basis == null ? null : validUntil;
   }
 
   /** What blocks a failover is in the log already, with the reasons of the runner. So is progress. */
@@ -210,7 +213,7 @@ final class SelfReport {
             : b.held().phase() == Held.Phase.UNCONFIRMED,
         services.inheritsPromotion() || (b.held() == null && b.haunted()),
         services.sinceFailure(now),
-        Brevity.of(services.report(settings)),
+        Brevity.of(services.report(settings, now)),
         failures(services, now),
         Brevity.ofProblems(scriptProblems.list(), setupProblems()));
   }

@@ -462,7 +462,7 @@ public record StatusView(
   /**
    * One service on one node.
    *
-   * @param action the script that runs now ({@code start}, {@code promote} ...), null if none
+   * @param action the script that runs now ({@code start}, {@code promote} ...), null if none or a quick check
    * @param failed whether its failure keeps the group down here
    * @param message what went wrong or was said last, null if nothing
    * @param ranking of a service with {@code on_failure rank}: {@code pending} (no result yet), {@code

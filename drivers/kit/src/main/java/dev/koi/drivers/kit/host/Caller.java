@@ -24,6 +24,7 @@ final class Caller implements Output {
   private static final byte HEARTBEAT = (byte) 255;
 
   private final SocketChannel channel;
+  private final ByteArrayOutputStream unsent = new ByteArrayOutputStream();
   private boolean gone;
 
   Caller(SocketChannel channel) {
@@ -54,7 +55,16 @@ final class Caller implements Output {
 
   @Override
   public void line(String text) {
-    send((text.replace('\0', ' ') + "\n").getBytes(UTF_8));
+    send(encode(text));
+  }
+
+  /** Its lines leave with the next heartbeat or the exit code, so that the reader wakes once. */
+  Output buffered() {
+    return text -> append(encode(text));
+  }
+
+  private static byte[] encode(String line) {
+    return (line.replace('\0', ' ') + "\n").getBytes(UTF_8);
   }
 
   void heartbeat() {
@@ -71,9 +81,16 @@ final class Caller implements Output {
     return gone;
   }
 
+  private synchronized void append(byte[] bytes) {
+    unsent.writeBytes(bytes);
+  }
+
   private synchronized void send(byte[] bytes) {
+    append(bytes);
+    ByteBuffer rest = ByteBuffer.wrap(unsent.toByteArray());
+    unsent.reset();
     try {
-      for (ByteBuffer rest = ByteBuffer.wrap(bytes); rest.hasRemaining(); ) {
+      while (rest.hasRemaining()) {
         channel.write(rest);
       }
     } catch (IOException _) {

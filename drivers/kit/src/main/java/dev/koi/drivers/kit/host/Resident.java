@@ -129,7 +129,7 @@ final class Resident {
       if (daemon.isGone() || !admit(daemon)) {
         return false;
       }
-      code = DriverMain.perform(driver, call, daemon, daemon);
+      code = DriverMain.perform(driver, call, daemon.buffered(), daemon.buffered());
     } finally {
       statusOnChannels.remove(daemon);
       callers.remove(daemon);
