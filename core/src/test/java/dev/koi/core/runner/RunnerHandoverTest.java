@@ -105,7 +105,8 @@ class RunnerHandoverTest {
             null);
     RunnerState resumed = RunnerHandover.resume(group, List.of(spec)).state();
     assertThat(resumed.isMaster()).isTrue();
-    assertThat(resumed.report(Stage.SETTINGS).getFirst().is(RankingCheck.Result.PENDING)).isTrue();
+    assertThat(resumed.report(Stage.SETTINGS, NOW).getFirst().is(RankingCheck.Result.PENDING))
+        .isTrue();
   }
 
   @Test

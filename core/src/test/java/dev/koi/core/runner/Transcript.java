@@ -199,7 +199,8 @@ final class Transcript {
     Moment wake = state.nextWake(stage.now());
     words.add(wake == null ? "no wake" : "wake in " + wake.since(stage.now()).toMillis());
     lines.add("  = " + String.join(", ", words));
-    for (ServiceReport report : state.report(Stage.SETTINGS)) {
+    // As if each check were slow, so that every script that runs is shown.
+    for (ServiceReport report : state.report(Stage.SETTINGS, stage.now().plus(Running.SLOW_CHECK))) {
       Action action = report.action();
       lines.add(
           "  = " + report.name() + " " + report.state().word()
