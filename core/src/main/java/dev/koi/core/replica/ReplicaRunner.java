@@ -81,8 +81,8 @@ public final class ReplicaRunner {
   private Stage stage = Stage.DOWN;
   private boolean busy;
 
-  /** Whether the next monitoring call waits only for its interval. */
-  private boolean monitorsSteadily;
+  /** From when a {@code status} brings the next monitoring call forward; null if it does not. */
+  private @Nullable Moment earliestMonitor;
 
   /** Whether the monitoring call began with a {@code status}, so that the next one can too. */
   private boolean monitorsWithStatus;
@@ -242,7 +242,11 @@ public final class ReplicaRunner {
     if (service.stage() != stage && (restarted || service.stage() == Stage.DEMOTING)) {
       forgetService(now);
     }
-    if (service.busy() && !busy && service.stage() == stage && monitorsSteadily) {
+    if (service.busy()
+        && !busy
+        && service.stage() == stage
+        && earliestMonitor != null
+        && !now.isBefore(earliestMonitor)) {
       // Daemon, driver and server then wake once for `status` and `position`.
       monitorsWithStatus = true;
       monitors.waitFor(now, Duration.ZERO);
@@ -467,7 +471,7 @@ public final class ReplicaRunner {
 
   private void launch(ReplicatedService service, ReplicaTask task, Moment now) {
     ServiceName name = service.spec().name();
-    monitorsSteadily = false;
+    earliestMonitor = null;
     switch (task) {
       case ReplicaTask.Monitor _ -> {
         monitoredUnder = master == null ? null : master.monitorBegins();
@@ -624,7 +628,7 @@ public final class ReplicaRunner {
         || (set != null && set.isChanging())) {
       monitors.backOff(now, c.interval());
     } else {
-      monitorsSteadily = true;
+      earliestMonitor = now.plus(c.interval().dividedBy(2));
       Duration slack = monitorsWithStatus ? c.interval().dividedBy(10) : Duration.ZERO;
       monitors.waitFor(now, c.interval().plus(slack));
     }
@@ -724,6 +728,12 @@ public final class ReplicaRunner {
   /** As it shall be on disk. */
   public DataRecord record() {
     return data.record();
+  }
+
+  /** Whether a script other than a monitoring call runs. */
+  public boolean isWorking() {
+    return !backups.isIdle()
+        || (slot.task() != null && !(slot.task() instanceof ReplicaTask.Monitor));
   }
 
   /** Whether none of its scripts runs. */

@@ -237,6 +237,11 @@ public record RunnerState(
         .toList();
   }
 
+  /** Whether a script other than a periodic check runs. */
+  public boolean isWorking() {
+    return services.values().stream().anyMatch(s -> s.running() != null && s.checkIsSlowAt() == null);
+  }
+
   /** When that report next changes without an input; null if it does not. */
   public @Nullable Moment reportValidUntil(Moment now) {
     Moment first = null;

@@ -154,6 +154,12 @@ class StandbyLagTest extends ReplicaFixture {
     now = now.plus(Duration.ofMillis(400));
     checking = true;
     step();
+    assertThat(running).as("so soon after the last call").isNull();
+    checking = false;
+    step();
+    now = now.plus(Duration.ofMillis(200));
+    checking = true;
+    step();
     assertThat(task()).isInstanceOf(ReplicaTask.Monitor.class);
     exit(0, "100");
     assertThat(awaitWake()).isEqualTo(Duration.ofMillis(1100));

@@ -17,15 +17,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits the event loop's time for the reads whose cost grows with the cluster, so that no number
- * of readers can delay renewals by more than one answer. Equal reads that wait together share an
- * answer, which is never older than any of them.
+ * Limits the event loop's time for the polled reads whose cost grows with the cluster, so that no
+ * number of readers can delay renewals by more than one answer. Equal reads that wait together
+ * share an answer, which is never older than any of them.
  */
 final class ReadQueue {
   static final Set<Command> COMMANDS =
       EnumSet.of(
           Command.STATUS,
           Command.FAILURES,
+          Command.FAILOVERS,
           Command.GROUP_LIST,
           Command.GROUP_SHOW,
           Command.PACKAGE_STATUS,

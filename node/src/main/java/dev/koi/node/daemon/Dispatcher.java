@@ -353,17 +353,20 @@ final class Dispatcher {
   }
 
   /**
-   * Asks a node for its report if it was forgotten during a long silence. It does not know that,
-   * and would report again only after a change.
-   *
-   * @param changed the node introduces itself, and will report anyway
+   * Asks a node for its report if that was lost in a handover or a long silence. It does not know
+   * that, and would report again only after a change.
    */
   private boolean heartbeat(NodeId from, @Nullable Peer before, boolean changed, Moment now) {
     Peer peer = node.state.heard().peer(from);
     if (node.self.isElector()) { // a runner hears an elector only when it asks
       node.delays.heard(before, peer, node.self.heartbeat(), now);
     }
-    if (!changed && peer != null && peer.report() == null && node.self.isElector()) {
+    // A run that has just introduced itself will report anyway.
+    if (peer != null
+        && peer.report() == null
+        && node.self.isElector()
+        && before != null
+        && before.card().incarnation().equals(peer.card().incarnation())) {
       node.post.to(from, Message.ReportSeen.NONE, now);
     }
     return changed;

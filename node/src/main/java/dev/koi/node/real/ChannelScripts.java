@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Offers each periodic check a channel, and asks there in place of the script while that is open.
- * docs/reference/scripts.md has the contract. Whatever goes wrong with a channel, the script runs.
+ * docs/internals/templates.md has the contract. Whatever goes wrong with a channel, the script
+ * runs.
  */
 public final class ChannelScripts implements Scripts, AutoCloseable {
   private static final int LIFETIME_TICKS = 60;

@@ -233,10 +233,14 @@ public final class GroupSupervisor {
         || workers.values().stream().anyMatch(worker -> worker.handover().isChecking());
   }
 
-  /** Whether this script belongs to a settled group that is being checked. */
+  /** Whether this script belongs to a settled group in which only periodic checks run. */
   public boolean isPeriodicCheck(long launch) {
-    GroupWorker worker = ownerOf(launch);
-    return worker != null && worker.isSettled() && worker.handover().isChecking();
+    GroupWorker worker = WorkerScripts.isOfWorker(launch) ? ownerOf(launch) : null;
+    return worker != null
+        && worker.isSettled()
+        && worker.handover().isChecking()
+        && !worker.services().isWorking()
+        && !worker.replica().isWorking();
   }
 
   /** See {@link GroupHandover#snapshot}. */

@@ -462,7 +462,8 @@ public record StatusView(
   /**
    * One service on one node.
    *
-   * @param action the script that runs now ({@code start}, {@code promote} ...), null if none or a quick check
+   * @param action the script that runs now ({@code start}, {@code promote} ...), null if none.
+   *     A periodic check is named only when it is slow
    * @param failed whether its failure keeps the group down here
    * @param message what went wrong or was said last, null if nothing
    * @param ranking of a service with {@code on_failure rank}: {@code pending} (no result yet), {@code
