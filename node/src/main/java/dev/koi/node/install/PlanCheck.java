@@ -93,6 +93,7 @@ final class PlanCheck {
         new PromiseReview(plan, check.machine).run();
         UnitRelease.warn(plan);
         RunningUnits.find(plan);
+        plan.warnings.addAll(StallNotes.of(plan));
       }
     } catch (TemplateException e) {
       plan.error("", e);
