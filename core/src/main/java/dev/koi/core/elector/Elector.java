@@ -73,7 +73,7 @@ public final class Elector {
    * G6: guards report a delay for two minutes at most. A holder that reports lateness for longer than this
    * was therefore late in three separate minutes.
    */
-  private static final Duration LATENESS_SPEAKS = Duration.ofSeconds(250);
+  public static final Duration LATENESS_SPEAKS = Duration.ofSeconds(250);
 
   private final Situation at;
   private final Ground ground;

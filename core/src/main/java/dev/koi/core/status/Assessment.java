@@ -6,6 +6,7 @@ import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Backing;
 import dev.koi.core.elector.DistantNodes;
+import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.GroupReplicas;
 import dev.koi.core.elector.ServiceComparison;
 import dev.koi.core.elector.Situation;
@@ -328,7 +329,7 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
         && runners.stream().anyMatch(p -> electors.voting().contains(p.id()))) {
       causes.add(new Cause.TwoElectors());
     }
-    if (!runners.isEmpty() && runners.stream().allMatch(p -> p.guards().late())) {
+    if (!runners.isEmpty() && runners.stream().allMatch(p -> keepsBeingLate(p, facts.now()))) {
       causes.add(new Cause.AllGuardsLate());
     }
     for (Peer peer : facts.heard().peers().values()) {
@@ -392,6 +393,12 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
       Risk.SlowFailover.of(replicas.successors(agreed.spec().drained())).ifPresent(risks::add);
     }
     return risks;
+  }
+
+  /** One stall of all machines is over by the time that it is reported. */
+  private static boolean keepsBeingLate(Peer peer, Moment now) {
+    Moment since = peer.lateSince();
+    return since != null && now.since(since).compareTo(Elector.LATENESS_SPEAKS) > 0;
   }
 
   private static boolean isAvailable(Peer peer, Facts facts) {

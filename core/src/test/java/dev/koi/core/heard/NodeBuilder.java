@@ -52,6 +52,9 @@ public final class NodeBuilder {
   /** How long before {@link #NOW} it was heard. */
   public Duration silence = Duration.ZERO;
 
+  /** How long before that its report came. */
+  public Duration reportAge = Duration.ZERO;
+
   public NodeBuilder(String letter) {
     run = Cast.run(letter);
     name = new NodeName(letter);
@@ -68,7 +71,8 @@ public final class NodeBuilder {
     for (NodeBuilder node : nodes) {
       Moment at = NOW.minus(node.silence);
       heard = heard.heartbeat(node.heartbeat(), at);
-      heard = node.reported ? heard.report(node.run.node(), node.report(1), at) : heard;
+      Moment reportedAt = at.minus(node.reportAge);
+      heard = node.reported ? heard.report(node.run.node(), node.report(1), reportedAt) : heard;
     }
     return heard;
   }

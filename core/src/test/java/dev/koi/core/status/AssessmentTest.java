@@ -207,7 +207,15 @@ class AssessmentTest {
     assertDegraded(
         k -> k.with(new Change.Unconfirmed(DB, ONE, Cast.run("a"))),
         new Cause.DemotionUnconfirmed(DB));
-    assertDegraded(k -> k.nodes.forEach(node -> node.guards = late), new Cause.AllGuardsLate());
+    assertOk(k -> k.nodes.forEach(node -> node.guards = late));
+    assertDegraded(
+        k ->
+            k.nodes.forEach(
+                node -> {
+                  node.guards = late;
+                  node.reportAge = Duration.ofSeconds(251);
+                }),
+        new Cause.AllGuardsLate());
     assertOk(k -> k.standbys(node -> node.guards = late));
     assertDegraded(
         k -> {
