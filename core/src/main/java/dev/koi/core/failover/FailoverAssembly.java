@@ -496,6 +496,17 @@ public final class FailoverAssembly {
               .first(); // several tell it
     } else if (sign == null && (cause == Cause.NODE_LOST || cause == Cause.DAEMON_LOST)) {
       sign = before.of(What.SILENT, What.LEADER_LOST).last();
+      // If all machines stood still, nobody noticed, and that silence was an earlier one.
+      Told paused =
+          cluster
+              .toldBy(from)
+              .of(What.PAUSED)
+              .between(first.at().minus(AT_ONCE), null)
+              .where(told -> lastSign(told).isBefore(first.at()))
+              .first();
+      if (paused != null && (sign == null || sign.at().isBefore(lastSign(paused)))) {
+        sign = paused;
+      }
     } else if (sign != null && countsFromElection(sign)) {
       Told noticed = before.of(What.SILENT, What.LEADER_LOST, What.DAEMON_GONE).last();
       began = noticed == null ? began : began.min(lastSign(noticed));

@@ -75,6 +75,13 @@ class FailoverAssemblyTest {
   }
 
   @Test
+  void aStallOfAllMachinesIsNotDatedFromAnEarlierSilence() {
+    String stall = "10800 a paused silence=3000\n10900 c released 1 a code=daemon-lost\n";
+    assertThat(summary(failover("1000 b leader-lost a\n" + stall + B_TAKES_OVER)))
+        .isEqualTo("daemon-lost at 7800: a to b in 3300");
+  }
+
+  @Test
   void aMoveNamesItsOrderAndHasNoMasterFromTheDemotionOn() {
     Failover move = failover(MOVE);
     assertThat(summary(move)).isEqualTo("move at 10000: a to b in 330");
