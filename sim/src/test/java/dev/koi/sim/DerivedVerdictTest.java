@@ -67,6 +67,22 @@ class DerivedVerdictTest {
   }
 
   @Test
+  void aReplacedNodeStaysOutOfStatusWhenItsReplacementIsSilent() {
+    GroupCluster cluster = ledByA(new GroupCluster(""));
+    cluster.node("c").killDaemon();
+    cluster.node("c").loseJournal();
+    cluster.node("c").startDaemon();
+    cluster.settle();
+    String replacement = cluster.status().nodes().getLast().id();
+    cluster.node("c").killDaemon();
+    cluster.settle();
+    assertThat(cluster.status().nodes())
+        .filteredOn(node -> node.name().equals("c"))
+        .extracting(StatusView.Node::id)
+        .containsExactly(replacement);
+  }
+
+  @Test
   void aRemovedNodeLeavesStatusAtOnce() {
     GroupCluster cluster = ledByA(new GroupCluster(""));
     cluster.node("c").killDaemon();

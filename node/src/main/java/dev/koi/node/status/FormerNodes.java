@@ -19,7 +19,12 @@ final class FormerNodes {
     return !peer.isFresh(now, patience)
         && (isRemoved(cluster, peer)
             || cluster.heard().called(peer.card().name()).stream()
-                .anyMatch(other -> other.isFresh(now, patience)));
+                .anyMatch(other -> other.isFresh(now, patience) || cameAfter(other, peer)));
+  }
+
+  /** A replaced machine does not come back into view when its replacement is silent too. */
+  private static boolean cameAfter(Peer other, Peer peer) {
+    return peer.heardAt().isBefore(other.firstHeardAt()) && !other.id().equals(peer.id());
   }
 
   /** A former node stays visible while a failover waits for it. */
