@@ -87,6 +87,18 @@ class HandoverTest {
   }
 
   @Test
+  void aFollowerOfAQuietClusterGetsTheLeadersReportAgain() {
+    start(new Site(3, SERVICE, true, true));
+    String leader = cluster.status().leader();
+    String follower = leader.equals("a") ? "b" : "a";
+    cluster.world.pass(Duration.ofSeconds(11));
+    assertThat(handOver(follower).code()).isZero();
+    cluster.world.cut(List.of(cluster.node(follower)), true);
+    var ownView = cluster.await(cluster.send(follower, Request.of(Command.STATUS))).status();
+    assertThat(ownView.nodes()).hasSize(3).noneMatch(node -> node.services().isEmpty());
+  }
+
+  @Test
   void aReplicaIsNeitherStoppedNorToldToFollowAgain() {
     var replication = new Shape.Replication(1, false, true, false);
     var service =
