@@ -63,7 +63,9 @@ class SettingsTest(ReplicaCase):
     def test_limit_is_raised_and_lowered_with_one_promotion_each(self):
         for limit, moves in (("150", True), ("60", False)):
             primary, promotions = self.await_replicating(), self.promotions()
-            self.set_keys(f"settings.max_connections={limit}")
+            words = f"koi service set postgresql settings.max_connections={limit} --cluster"
+            said = self.site.execute(primary, *words.split())
+            self.assertIn("restart pending: max_connections; run `koi restart postgresql`", said)
             self.await_pending("max_connections")
             self.assertIn("restart pending: max_connections", self.problems())
             self.change("restart", "postgresql", "--yes")

@@ -6,6 +6,7 @@ import dev.koi.cli.render.DefinitionText;
 import dev.koi.cli.render.Look;
 import dev.koi.cli.render.Words;
 import dev.koi.cli.request.FailureOutput;
+import dev.koi.cli.request.InterruptNotice;
 import dev.koi.cli.request.Refused;
 import dev.koi.cli.request.RequestSender;
 import dev.koi.core.rollout.NodePlan;

@@ -6,6 +6,7 @@ import dev.koi.cli.render.Problems;
 import dev.koi.cli.request.Refused;
 import dev.koi.cli.request.RequestSender;
 import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.store.Key;
@@ -83,6 +84,18 @@ public final class DefinitionClient {
       throw new Refused(response);
     }
     return response.upgrade().level();
+  }
+
+  /** The advice for each service that waits for a restart; none if there is no status. */
+  List<String> pendingRestarts() {
+    StatusView status = sender.answer(Request.of(Command.STATUS).summarized()).status();
+    return status == null
+        ? List.of()
+        : status.problems().stream()
+            .filter(problem -> problem.is(ProblemKind.SERVICE_RESTART_PENDING))
+            .map(problem -> problem.text() + "; " + problem.next())
+            .distinct()
+            .toList();
   }
 
   public DefinitionView history() throws Refused {

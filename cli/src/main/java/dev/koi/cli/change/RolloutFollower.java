@@ -123,6 +123,11 @@ final class RolloutFollower {
     if (cancelled && phase == Rollout.Phase.DONE) {
       report.warn("it had ended before it could be cancelled");
     }
+    if (phase == Rollout.Phase.DONE
+        && rollout.kind().equals("apply")
+        && options.format != Options.Format.JSON) {
+      client.pendingRestarts().forEach(report::note);
+    }
     boolean good = phase == Rollout.Phase.DONE || cancelled;
     boolean changed = phase != Rollout.Phase.TAKEN_BACK || cancelled;
     return report.end(

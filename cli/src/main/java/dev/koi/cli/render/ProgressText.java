@@ -4,6 +4,7 @@ import dev.koi.core.message.NodeState;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.wire.api.Phase;
 import dev.koi.wire.api.StatusView;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -13,6 +14,9 @@ public final class ProgressText {
 
   private static final int MAX_LINES = 5;
 
+  /** The advice for a silent node is to give it up, which a short disturbance does not call for. */
+  private static final Duration SHORT_SILENCE = Duration.ofSeconds(10);
+
   private ProgressText() {}
 
   /**
@@ -20,7 +24,7 @@ public final class ProgressText {
    *
    * @param only the node that the order is about, by name or UUID; null if it may involve any
    */
-  public static List<String> lines(StatusView view, @Nullable String only) {
+  public static List<String> lines(StatusView view, @Nullable String only, Duration waited) {
     List<StatusView.Node> nodes =
         view.nodes().stream()
             .filter(
@@ -36,10 +40,14 @@ public final class ProgressText {
         lines.add("group " + group.name() + " is " + group.phase().word() + holder);
       }
     }
+    boolean advises =
+        waited.compareTo(SHORT_SILENCE) >= 0
+            || (view.leader() != null
+                && view.nodes().stream().noneMatch(n -> n.state() == NodeState.DISCONNECTED));
     for (StatusView.Problem problem : obstacles(view, only)) {
       String node = problem.node();
       if (node == null || only == null || nodes.stream().anyMatch(n -> n.name().equals(node))) {
-        String next = problem.next() == null ? "" : " (next: " + problem.next() + ")";
+        String next = problem.next() == null || !advises ? "" : " (next: " + problem.next() + ")";
         lines.add((node == null ? "" : node + ": ") + problem.text() + next);
       }
     }

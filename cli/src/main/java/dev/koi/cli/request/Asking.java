@@ -190,7 +190,8 @@ public final class Asking {
     boolean aboutOneNode = command == Command.RECOVER || command.meansThisNode();
     try (OrderProgress progress =
         new OrderProgress(
-            line.definition().name(), aboutOneNode ? line.node() : null, world.err())) {
+            line.definition().name(), aboutOneNode ? line.node() : null, world.err());
+        var _ = new InterruptNotice(world, "Ctrl-C does not take the order back.")) {
       progress.start(this::quietStatus);
       return answer();
     }

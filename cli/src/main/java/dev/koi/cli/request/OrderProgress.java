@@ -71,7 +71,7 @@ final class OrderProgress implements AutoCloseable {
         view == null
             ? List.of(
                 "still waiting; no status: " + Words.oneLine(String.valueOf(status.message())))
-            : ProgressText.lines(view, node);
+            : ProgressText.lines(view, node, elapsed);
     seen.values().removeIf(at -> elapsed.minus(at).compareTo(REPEAT) >= 0);
     for (String line : lines) {
       // A problem that only counts up its seconds or attempts is not new.

@@ -9,6 +9,7 @@ import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -116,7 +117,7 @@ class GroupsTextTest {
     String text = StatusText.render(view, PLAIN);
     assertThat(text).contains("200 groups: 200 Vacant", "and 188 more (-o wide shows all)");
     assertThat(text.lines()).hasSizeLessThan(60);
-    assertThat(ProgressText.lines(view, null))
+    assertThat(ProgressText.lines(view, null, Duration.ZERO))
         .hasSize(6)
         .last()
         .asString()

@@ -46,6 +46,17 @@ class OrderProgressTest {
   }
 
   @Test
+  void aShortSilenceGetsNoAdvice() {
+    Problem silent = Problem.of(ProblemKind.NODE_NOT_HEARD, "not heard", "b", "replace it");
+    progress.show(status(NodeState.DISCONNECTED, null, silent), Duration.ofSeconds(2));
+    progress.show(status(NodeState.DISCONNECTED, null, silent), Duration.ofSeconds(10));
+    assertThat(err.toString(UTF_8).lines())
+        .containsExactly(
+            "koi recover (2 s): b: not heard",
+            "koi recover (10 s): b: not heard (next: replace it)");
+  }
+
+  @Test
   void aLongWaitDoesNotRepeatItsList() {
     Response waiting =
         status(
@@ -101,6 +112,10 @@ class OrderProgressTest {
   }
 
   private static Response status(String action, Problem... problems) {
+    return status(NodeState.LIVE, action, problems);
+  }
+
+  private static Response status(NodeState state, String action, Problem... problems) {
     var service =
         new StatusView.Service("default", "nginx", ServiceState.STOPPING, action, false, null);
     var node =
@@ -109,7 +124,7 @@ class OrderProgressTest {
             "0b",
             true,
             true,
-            NodeState.LIVE,
+            state,
             null,
             0L,
             1L,

@@ -1,13 +1,13 @@
-package dev.koi.cli.change;
+package dev.koi.cli.request;
 
 import dev.koi.cli.definition.World;
 
 /** Prints a line if Ctrl-C or another signal ends the command before this is closed. */
-final class InterruptNotice implements AutoCloseable {
+public final class InterruptNotice implements AutoCloseable {
 
   private volatile boolean closed;
 
-  InterruptNotice(World world, String text) {
+  public InterruptNotice(World world, String text) {
     Thread hook =
         new Thread(
             () -> {
