@@ -20,7 +20,7 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 PREFIX = "koi-demo-"
 
-# Seconds at most for which a cluster is DEGRADED after all its guards were late, as when this machine stalls.
+# Seconds at most for which guards count as late after a stall. The earlier releases are then DEGRADED.
 LATENESS_IS_TOLD = 120
 
 CONFIGURATION = """\

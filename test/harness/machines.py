@@ -35,7 +35,7 @@ TWO_ELECTORS = ("Both voters are needed", "Both electors are needed")
 
 
 def only_late(view):
-    """Whether the guards' lateness explains the verdict, as it does for two minutes after a stall."""
+    """Whether the guards' lateness explains the verdict, as in earlier releases after one stall."""
     causes = [problem["text"] for problem in view["problems"]]
     late = any(LATE_GUARDS.search(cause) for cause in causes)
     return view["verdict"] == "DEGRADED" and late and all("guard" in cause for cause in causes)

@@ -12,7 +12,7 @@ from level1 import FIXTURES, read_lines
 
 
 def ignore_late_guards(answer):
-    """A busy host makes guards late, which turns the verdict OK into DEGRADED and exit code 0 into 4."""
+    """Guards that a busy host keeps making late turn the verdict OK into DEGRADED and exit code 0 into 4."""
     for output in answer["output"]:
         view = output.get("status") or output
         if "verdict" in view and only_late(view):

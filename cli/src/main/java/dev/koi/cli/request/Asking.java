@@ -188,10 +188,11 @@ public final class Asking {
       return answer();
     }
     boolean aboutOneNode = command == Command.RECOVER || command.meansThisNode();
-    try (OrderProgress progress =
-        new OrderProgress(
-            line.definition().name(), aboutOneNode ? line.node() : null, world.err());
-        var _ = new InterruptNotice(world, "Ctrl-C does not take the order back.")) {
+    String interrupted = "The order may still be carried out; `koi status` shows whether it is.";
+    try (var _ = new InterruptNotice(world, interrupted);
+        OrderProgress progress =
+            new OrderProgress(
+                line.definition().name(), aboutOneNode ? line.node() : null, world.err())) {
       progress.start(this::quietStatus);
       return answer();
     }
