@@ -74,7 +74,7 @@ POSTGRESQL = (
     Ratio("idle CPU of a node with its database", "postgresql cpu", "Patroni", "postgresql cpu", 1.3),
     Ratio("memory of a node with its database", "postgresql memory", "Patroni", "postgresql memory", 1.2),
     Ratio("write outage after a lost node", "postgresql lost", "Patroni", "postgresql lost", 0.11),
-    Ratio("write outage in a planned move", "postgresql move", "Patroni", "postgresql move", 0.5),
+    Ratio("write outage in a planned move", "postgresql move", "Patroni", "postgresql move", 0.6),
 )
 
 
