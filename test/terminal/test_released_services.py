@@ -21,7 +21,13 @@ class ReleasedServicesTest(unittest.TestCase):
         return {file: file.read_bytes() for file in files}
 
     def test_every_template_is_refreshed_and_keeps_its_settings(self):
-        counts = {"level2": 10, "level3/templates": 10, "level4/templates": 10, "level5/templates": 14}
+        counts = {
+            "level2": 10,
+            "level3/templates": 10,
+            "level4/templates": 10,
+            "level5/templates": 14,
+            "level6/templates": 14,
+        }
         for folder, count in counts.items():
             with self.subTest(folder):
                 self.check(ROOT / f"test/fixtures/{folder}/services.tar.xz", count)

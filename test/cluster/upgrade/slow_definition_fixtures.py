@@ -1,6 +1,8 @@
 """Today's daemons and CLI on the files that a pair of level 3 or later left in test/fixtures."""
 
+import base64
 import json
+import re
 import subprocess
 from typing import Any
 
@@ -50,14 +52,17 @@ class Level3Pair(definition_fixtures.FixtureCase):
 class Level4Pair(Level3Pair):
     level = 4
 
-    def test_the_passphrase_opens_the_export(self) -> None:
-        export = definition_fixtures.FIXTURES / f"level{self.level}/pair/cluster.export"
-        passphrase, plain = self.site.folder / "passphrase", self.site.folder / "plain.conf"
+    def decrypt_export(self, cluster: str) -> str:
+        export = definition_fixtures.FIXTURES / f"level{self.level}/{cluster}/cluster.export"
+        passphrase, plain = self.site.folder / "passphrase", self.site.folder / f"{cluster}.conf"
         passphrase.write_text("only for the fixtures\n")
         self.obeyed(
             self.node, "config", "decrypt", str(export), str(plain), f"--passphrase-file={passphrase}"
         )
-        self.assertIn("fixture-secret", plain.read_text())
+        return plain.read_text()
+
+    def test_the_passphrase_opens_the_export(self) -> None:
+        self.assertIn("fixture-secret", self.decrypt_export("pair"))
 
 
 class Level5Pair(Level4Pair):
@@ -68,3 +73,24 @@ class Level5Pair(Level4Pair):
         definition = " ".join(self.obeyed(self.node, "export").split())
         for key in ("prefer_zone east", "other_zone off", "prepare_timeout 45s", "reset_connections false"):
             self.assertIn(key, definition)
+
+
+class Level6Pair(Level5Pair):
+    level = 6
+
+    def check_additions(self, status: dict[str, Any]) -> None:
+        super().check_additions(status)
+        definition = " ".join(self.obeyed(self.node, "export").split())
+        for key in (
+            "defaults 2",
+            "failover_after 40s",
+            "suspend false",
+            "accept_unfenced true",
+            "impact_timeout 5s",
+            "probe_interval off",
+        ):
+            self.assertIn(key, definition)
+
+    def test_an_export_has_the_certificate_authority(self) -> None:
+        (line,) = re.findall(r'(?m)^tls_authority "(.+)"$', self.decrypt_export("postgresql"))
+        self.assertIn("PRIVATE KEY", json.loads(base64.b64decode(line))["current"]["key"])

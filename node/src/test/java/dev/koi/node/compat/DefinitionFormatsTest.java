@@ -3,6 +3,7 @@ package dev.koi.node.compat;
 import static dev.koi.node.compat.Fixtures.LEVEL3;
 import static dev.koi.node.compat.Fixtures.LEVEL4;
 import static dev.koi.node.compat.Fixtures.LEVEL5;
+import static dev.koi.node.compat.Fixtures.LEVEL6;
 import static dev.koi.node.compat.FrozenJson.JSON;
 import static dev.koi.node.compat.FrozenJson.field;
 import static dev.koi.node.compat.FrozenJson.leaves;
@@ -10,13 +11,20 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.fail;
 
+import dev.koi.config.KeptName;
 import dev.koi.config.Loader;
 import dev.koi.config.keys.KeyFile;
 import dev.koi.core.collect.Bytes;
 import dev.koi.core.drill.DrillProofs;
 import dev.koi.core.drill.DrillRecord;
+import dev.koi.core.join.NodeRole;
+import dev.koi.core.join.RoleRecords;
+import dev.koi.core.message.Failover;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.name.ZoneName;
 import dev.koi.core.raft.Content;
 import dev.koi.core.raft.Entry;
@@ -24,8 +32,11 @@ import dev.koi.core.raft.Stored;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Upgrade;
+import dev.koi.core.runner.GroupSnapshot;
 import dev.koi.core.store.Key;
 import dev.koi.core.store.Store;
+import dev.koi.core.tls.CertifiedService;
+import dev.koi.core.tls.TlsState;
 import dev.koi.node.consensus.ReplicatedState;
 import dev.koi.node.journal.JournalFolder;
 import dev.koi.node.real.RealDisk;
@@ -34,6 +45,9 @@ import dev.koi.services.definition.DefinitionCipher;
 import dev.koi.services.definition.DefinitionKeys;
 import dev.koi.services.definition.DrillKeys;
 import dev.koi.services.definition.EncryptedExport;
+import dev.koi.services.tls.AuthorityKeys;
+import dev.koi.services.tls.OpenSsl;
+import dev.koi.services.tls.TlsFolder;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.BackupsView;
 import dev.koi.wire.api.Bundle;
@@ -41,6 +55,8 @@ import dev.koi.wire.api.ChangeView;
 import dev.koi.wire.api.DefinitionJson;
 import dev.koi.wire.api.DefinitionView;
 import dev.koi.wire.api.DrillsView;
+import dev.koi.wire.api.ExportRecord;
+import dev.koi.wire.api.FailoversView;
 import dev.koi.wire.api.GroupsView;
 import dev.koi.wire.api.MembersView;
 import dev.koi.wire.api.ServicesView;
@@ -58,8 +74,11 @@ import java.lang.reflect.Field;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -83,7 +102,11 @@ class DefinitionFormatsTest {
           new Cluster(LEVEL5, "pair", "b", List.of("TAKING_BACK", "RESTART", "DRILL")),
           new Cluster(
               LEVEL5, "postgresql", "c", List.of("DRILL", "RESTORE", "UPGRADE", "HAND_BACK")),
-          new Cluster(LEVEL5, "mariadb", "c", List.of("DRILL", "RESTORE", "UPGRADE", "HAND_BACK")));
+          new Cluster(LEVEL5, "mariadb", "c", List.of("DRILL", "RESTORE", "UPGRADE", "HAND_BACK")),
+          new Cluster(LEVEL6, "pair", "b", List.of("TAKING_BACK", "RESTART", "DRILL")),
+          new Cluster(
+              LEVEL6, "postgresql", "c", List.of("DRILL", "RESTORE", "UPGRADE", "HAND_BACK")),
+          new Cluster(LEVEL6, "mariadb", "c", List.of("DRILL", "RESTORE", "UPGRADE", "HAND_BACK")));
 
   @TempDir Path temporary;
 
@@ -120,7 +143,7 @@ class DefinitionFormatsTest {
     Set<String> logs = new LinkedHashSet<>();
     for (String node : List.of("a", cluster.otherNode())) {
       try (JournalFolder journal = JournalFolder.open(copyState(cluster, node).resolve("store"))) {
-        Store store = replay(journal.stored(), logs);
+        Store store = replay(journal.stored(), DefinitionKeys.LOG, logs);
         assertThat(log(store).current()).isEqualTo(cluster.fact("revision"));
       }
     }
@@ -135,13 +158,7 @@ class DefinitionFormatsTest {
   void theKeyFileOpensEachRevisionOfTheBackup(Cluster cluster) throws Exception {
     Backup backup = Backup.decode(cluster.read("koi.backup"));
     assertThat(backup.encode()).isEqualTo(cluster.read("koi.backup"));
-    Path key = Files.write(temporary.resolve("koi.key"), cluster.read("koi.key"));
-    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
-    assertThat(key).hasContent(KeyFile.read(key).text());
-    String conf = "cluster {\nkeyfile \"" + key + "\"\ntransport 127.0.0.1\n}\n";
-    DefinitionCipher cipher =
-        DefinitionCipher.of(
-            requireNonNull(Loader.parse("koi.conf", conf).configuration()).cluster());
+    DefinitionCipher cipher = cipher(cluster.read("koi.key"));
     Store store = backup.image().store();
     assertThat(log(store).revisions()).isNotEmpty();
     for (Revision revision : log(store).revisions()) {
@@ -157,9 +174,7 @@ class DefinitionFormatsTest {
   @ParameterizedTest
   @FieldSource("CLUSTERS")
   void installedServicesCountAsUnedited(Cluster cluster) throws Exception {
-    String archive = cluster.level().resolve(cluster.name() + "/files.tar.xz").toString();
-    var tar = new ProcessBuilder("tar", "-xof", archive, "-C", temporary.toString(), "a/etc");
-    assertThat(tar.start().waitFor()).isZero();
+    extractEtc(cluster.level(), cluster.name());
     try (Stream<Path> paths = Files.walk(temporary)) {
       List<Path> services = paths.filter(ServiceMarker::isIn).toList();
       assertThat(services).hasSizeGreaterThan(1);
@@ -191,14 +206,14 @@ class DefinitionFormatsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LEVEL3", "LEVEL4", "LEVEL5"})
+  @EnumSource(names = {"LEVEL3", "LEVEL4", "LEVEL5", "LEVEL6"})
   void theStateOfAHandoverKeepsEveryField(Fixtures level) throws Exception {
     byte[] frozen = level.read("pair/handover.state");
     assertThat(HandoverCodec.encode(HandoverCodec.decode(frozen))).isEqualTo(frozen);
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LEVEL4", "LEVEL5"})
+  @EnumSource(names = {"LEVEL4", "LEVEL5", "LEVEL6"})
   void drillsKeepEveryField(Fixtures level) throws Exception {
     Store store = Backup.decode(level.read("postgresql/koi.backup")).image().store();
     assertKeepsFields(
@@ -208,7 +223,7 @@ class DefinitionFormatsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LEVEL4", "LEVEL5"})
+  @EnumSource(names = {"LEVEL4", "LEVEL5", "LEVEL6"})
   void delaysKeepEveryLine(Fixtures level) throws Exception {
     byte[] frozen = level.read("pair/a/state/delays");
     assertThat(DelayCodec.encode(DelayCodec.decode(frozen))).isEqualTo(frozen);
@@ -216,29 +231,31 @@ class DefinitionFormatsTest {
 
   /** Deriving its key is slow, so slow_definition_fixtures.py decrypts it. */
   @ParameterizedTest
-  @EnumSource(names = {"LEVEL4", "LEVEL5"})
+  @EnumSource(names = {"LEVEL4", "LEVEL5", "LEVEL6"})
   void theEncryptedExportIsWellFormed(Fixtures level) {
     assertThatCode(() -> EncryptedExport.parse(level.read("pair/cluster.export")))
         .doesNotThrowAnyException();
   }
 
-  @Test
-  void aGroupKeepsItsPreferredZone() throws Exception {
-    var groups = Backup.decode(LEVEL5.read("pair/koi.backup")).image().agreed().spec().groups();
+  @ParameterizedTest
+  @EnumSource(names = {"LEVEL5", "LEVEL6"})
+  void aGroupKeepsItsPreferredZone(Fixtures level) throws Exception {
+    var groups = Backup.decode(level.read("pair/koi.backup")).image().agreed().spec().groups();
     assertThat(requireNonNull(groups.get(new GroupName("cache"))).preferZone())
         .isEqualTo(new ZoneName("east"));
   }
 
   @ParameterizedTest
-  @CsvSource({"postgresql, 17, PREPARE STOP CONVERT GRANT FOLLOW FINISH", "mariadb, 11.8, NODES"})
-  void theStagesOfAnUpgradeAreRead(String cluster, String version, String stages) throws Exception {
-    Set<String> logs = new LinkedHashSet<>();
-    Path state = LEVEL5.copy(cluster + "/a/state", temporary);
-    try (JournalFolder journal = JournalFolder.open(state.resolve("store"))) {
-      replay(journal.stored(), logs);
-    }
+  @CsvSource({
+    "LEVEL5, postgresql, 17, PREPARE STOP CONVERT GRANT FOLLOW FINISH",
+    "LEVEL5, mariadb, 11.8, NODES",
+    "LEVEL6, postgresql, 17, PREPARE STOP CONVERT GRANT FOLLOW FINISH",
+    "LEVEL6, mariadb, 11.8, NODES"
+  })
+  void theStagesOfAnUpgradeAreRead(Fixtures level, String cluster, String version, String stages)
+      throws Exception {
     Set<String> found = new LinkedHashSet<>();
-    for (String log : logs) {
+    for (String log : valuesOf(level, cluster, DefinitionKeys.LOG)) {
       var rollout = DefinitionJson.read(DefinitionLog.class, log).rollout();
       var operation = rollout == null ? null : rollout.operation();
       Upgrade upgrade = operation == null ? null : operation.upgrade();
@@ -250,12 +267,140 @@ class DefinitionFormatsTest {
     assertThat(found).containsExactly(stages.split(" "));
   }
 
+  @Test
+  void theClustersMaintenanceKeepsItsEnd() throws Exception {
+    var spec = Backup.decode(LEVEL6.read("pair/koi.backup")).image().agreed().spec();
+    assertThat(Instant.ofEpochMilli(spec.maintenanceEnd())).isEqualTo("2027-01-04T03:52:28.488Z");
+  }
+
+  @Test
+  void theStoreKeepsTheRolesOfTheNodes() throws Exception {
+    var roles = new RoleRecords(Backup.decode(LEVEL6.read("mariadb/koi.backup")).image().store());
+    assertThat(roles.role(new NodeName("b")))
+        .isEqualTo(new NodeRole(NodeRole.Kind.VOTER, new ZoneName("west")));
+    assertThat(roles.role(new NodeName("c")))
+        .isEqualTo(new NodeRole(NodeRole.Kind.WITNESS, new ZoneName("north")));
+  }
+
+  @Test
+  void aNodeKeepsItsName() throws Exception {
+    String conf =
+        "node { state_dir \"%s\" }\ncluster { password \"only for this test\"\ntransport 127.0.0.1 }"
+            .formatted(LEVEL6.resolve("postgresql/a/state"));
+    assertThat(KeptName.read(requireNonNull(Loader.parse("koi.conf", conf).configuration()).node()))
+        .isEqualTo(new NodeName("a"));
+  }
+
+  @Test
+  void theHistoryTellsASuspensionFromAFailover() throws Exception {
+    assertThat(HistoryCodec.entries(LEVEL6.read("postgresql/a/state/failovers")))
+        .anyMatch(Failover::isSuspension)
+        .anyMatch(entry -> !entry.isSuspension());
+  }
+
+  @Test
+  void aHandoverNamesTheServicesThatASuspensionLeavesRunning() throws Exception {
+    byte[] frozen = LEVEL6.read("postgresql/handover.state");
+    var state = HandoverCodec.decode(frozen);
+    assertThat(state.groups())
+        .flatMap(GroupSnapshot::outsideBaseTree)
+        .containsExactly(new ServiceName("pgbouncer"));
+    assertThat(HandoverCodec.encode(state)).isEqualTo(frozen);
+  }
+
+  @Test
+  void aDrillKeepsItsWritesAndItsTimeThroughThePooler() throws Exception {
+    Store store = Backup.decode(LEVEL6.read("postgresql/koi.backup")).image().store();
+    String frozen = value(store, requireNonNull(store.nextKey(DrillKeys.HISTORY, null)));
+    var measure = DefinitionJson.read(DrillRecord.class, frozen).results().getFirst().measure();
+    assertThat(requireNonNull(measure).writes()).isPositive();
+    assertThat(measure.pooledMillis()).isPositive();
+    assertThat(measure.pooler()).isIn(new NodeName("a"), new NodeName("b"));
+  }
+
+  @Test
+  void theKeyFileOpensTheAuthorityInEachStageOfItsReplacement() throws Exception {
+    AuthorityKeys keys = new AuthorityKeys(cipher(LEVEL6.read("postgresql/koi.key")));
+    Set<String> values = valuesOf(LEVEL6, "postgresql", TlsState.KEY);
+    values.add(new String(LEVEL6.read("postgresql/a/state/tls-authority.json"), UTF_8));
+    List<TlsState> states = new ArrayList<>();
+    for (String frozen : values) {
+      assertKeepsFields(TlsState.class, frozen);
+      states.add(keys.open(DefinitionJson.read(TlsState.class, frozen)));
+    }
+    assertThat(states)
+        .allMatch(state -> state.current().key().contains("PRIVATE KEY"))
+        .anyMatch(state -> state.verified().contains("default/postgresql"))
+        .anyMatch(state -> state.renewals() == 1)
+        .anyMatch(state -> state.next() != null && state.approved())
+        .anyMatch(state -> state.previous() != null);
+  }
+
+  @Test
+  void anIssuedCertificateIsNotIssuedAgain() throws Exception {
+    String saved = new String(LEVEL6.read("postgresql/a/state/tls-authority.json"), UTF_8);
+    TlsState state = DefinitionJson.read(TlsState.class, saved);
+    var service =
+        new CertifiedService(
+            new GroupName("default"),
+            new ServiceName("postgresql"),
+            extractEtc(LEVEL6, "postgresql").resolve("services/85-postgresql").toString(),
+            "postgres",
+            List.of("a", "db.example.com", "10.9.0.100"),
+            "default/postgresql");
+    TlsFolder.Result result =
+        new TlsFolder(service)
+            .keep(
+                state,
+                "a",
+                List.of(),
+                _ -> fail("it is issued again"),
+                new OpenSsl(temporary.resolve("scratch")),
+                Instant.ofEpochSecond(state.version()));
+    assertThat(result.failure()).isNull();
+    assertThat(result.id()).isNotNull();
+  }
+
+  @Test
+  void theRecordOfAnExportNamesItsAuthority() throws Exception {
+    String frozen = valuesOf(LEVEL6, "postgresql", new Key(ExportRecord.KEY)).getLast();
+    assertKeepsFields(ExportRecord.class, frozen);
+    assertThat(DefinitionJson.read(ExportRecord.class, frozen).authority()).isNotEmpty();
+  }
+
+  private DefinitionCipher cipher(byte[] keyFile) throws Exception {
+    Path key = Files.write(temporary.resolve("koi.key"), keyFile);
+    Files.setPosixFilePermissions(key, PosixFilePermissions.fromString("rw-------"));
+    assertThat(key).hasContent(KeyFile.read(key).text());
+    String conf = "cluster {\nkeyfile \"" + key + "\"\ntransport 127.0.0.1\n}\n";
+    return DefinitionCipher.of(
+        requireNonNull(Loader.parse("koi.conf", conf).configuration()).cluster());
+  }
+
+  /** Returns the folder that was /etc/koi on node a. */
+  private Path extractEtc(Fixtures level, String cluster) throws Exception {
+    String archive = level.resolve(cluster + "/files.tar.xz").toString();
+    var tar = new ProcessBuilder("tar", "-xof", archive, "-C", temporary.toString(), "a/etc");
+    assertThat(tar.start().waitFor()).isZero();
+    return temporary.resolve("a/etc");
+  }
+
+  /** Each value that the key has had in the journal of node a. */
+  private SequencedSet<String> valuesOf(Fixtures level, String cluster, Key key) throws Exception {
+    SequencedSet<String> values = new LinkedHashSet<>();
+    Path state = level.copy(cluster + "/a/state", temporary);
+    try (JournalFolder journal = JournalFolder.open(state.resolve("store"))) {
+      replay(journal.stored(), key, values);
+    }
+    return values;
+  }
+
   private Path copyState(Cluster cluster, String node) throws Exception {
     return cluster.level().copy(cluster.name() + "/" + node + "/state", temporary.resolve(node));
   }
 
-  /** Collects each value that the definition's log has had. */
-  private static Store replay(Stored stored, Set<String> logs) throws Exception {
+  /** Collects each value that the key has had. */
+  private static Store replay(Stored stored, Key key, Set<String> values) throws Exception {
     ReplicatedState state = new ReplicatedState();
     long start = stored.snapshot().index();
     if (start > 0) {
@@ -267,9 +412,9 @@ class DefinitionFormatsTest {
       if (entry.index() > start && entry.content() instanceof Content.Command(Bytes payload)) {
         assertThat(ProposalCodec.encode(ProposalCodec.decode(payload))).isEqualTo(payload);
         state.apply(entry.index(), payload);
-        Store.Item item = state.store().get(DefinitionKeys.LOG);
+        Store.Item item = state.store().get(key);
         if (item != null) {
-          logs.add(item.value());
+          values.add(item.value());
         }
       }
     }
@@ -297,6 +442,7 @@ class DefinitionFormatsTest {
       case "replica backups" -> BackupsView.class;
       case "member list" -> MembersView.class;
       case "service list" -> ServicesView.class;
+      case "failovers" -> FailoversView.class;
       case "drill report" -> DrillsView.class;
       case "simulate --all", "simulate --kill-zone east" -> SimulationView.class;
       default -> ChangeView.class;

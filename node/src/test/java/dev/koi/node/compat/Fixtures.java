@@ -15,7 +15,8 @@ public enum Fixtures {
   LEVEL2,
   LEVEL3,
   LEVEL4,
-  LEVEL5;
+  LEVEL5,
+  LEVEL6;
 
   public Path resolve(String name) {
     return Path.of("..", "test", "fixtures", folderName(), name);

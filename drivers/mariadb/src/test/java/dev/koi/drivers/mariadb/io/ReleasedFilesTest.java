@@ -28,7 +28,7 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 5})
+  @ValueSource(ints = {4, 5, 6})
   void markersAreFound(int level) {
     Instance db = instance(level, "master");
     assertThat(
@@ -44,7 +44,7 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 5})
+  @ValueSource(ints = {4, 5, 6})
   void commitsWaitForTheStandby(int level) {
     Assignment assignment = Assignment.parse(instance(level, "master").read(Marker.ASSIGNMENT));
     assertThat(assignment.waits()).isTrue();
@@ -52,14 +52,14 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 5})
+  @ValueSource(ints = {4, 5, 6})
   void theDataFromBeforeTheRestoreDoesNotExpire(int level) {
     new FormerDirectories(instance(level, "master")).report();
     assertThat(said).anyMatch(line -> line.matches("KOI_SOLE_COPY .*old-.*"));
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 5})
+  @ValueSource(ints = {4, 5, 6})
   void theRepositoryKeepsItsOwnerAndItsRecords(int level) {
     Repository repository = new Repository(instance(level, "master"));
     assertThat(repository.isClaimed()).isTrue();
@@ -79,25 +79,42 @@ class ReleasedFilesTest {
                         level == 4 ? term.text() : term.text() + "\n" + repository.lastFile(term)));
   }
 
-  @Test
-  void aTermNamesItsLastBinaryLog() {
-    Repository repository = new Repository(instance(5, "master"));
+  @ParameterizedTest
+  @ValueSource(ints = {5, 6})
+  void aTermNamesItsLastBinaryLog(int level) {
+    Repository repository = new Repository(instance(level, "master"));
     assertThat(repository.terms())
         .map(repository::lastFile)
         .allMatch(name -> name.matches(".+\\.\\d+"));
   }
 
-  @Test
-  void theStartOfTheBinaryLogIsRead() {
-    String frozen = instance(5, "master").read(Marker.KOI_LOG_START);
+  @ParameterizedTest
+  @ValueSource(ints = {5, 6})
+  void theStartOfTheBinaryLogIsRead(int level) {
+    String frozen = instance(level, "master").read(Marker.KOI_LOG_START);
     assertThat(LogStart.parse(frozen).text()).isEqualTo(frozen);
   }
 
-  @Test
-  void upgradedDataKeepsItsVersion() {
-    String frozen = instance(5, "upgraded").read(Marker.KOI_VERSION);
+  @ParameterizedTest
+  @ValueSource(ints = {5, 6})
+  void upgradedDataKeepsItsVersion(int level) {
+    String frozen = instance(level, "upgraded").read(Marker.KOI_VERSION);
     DataVersion data = DataVersion.of(frozen, Optional.empty()).orElseThrow();
     assertThat(data.isUpgraded()).isTrue();
     assertThat(data.text()).startsWith("11.8").isEqualTo(frozen);
+  }
+
+  @Test
+  void theSizingOfTheBufferPoolIsRead() {
+    Instance db = instance(6, "master");
+    assertThat(db.has(Marker.SIZES_POOL)).isTrue();
+    assertThat(new BufferPool(db).share()).hasValue(25273536512L);
+  }
+
+  @Test
+  void theCertificateInUseIsKnown() {
+    IssuedCertificate certificate = new IssuedCertificate(instance(6, "master"));
+    assertThat(certificate.isCopied()).isTrue();
+    assertThat(certificate.inUse().orElseThrow()).matches("\\p{XDigit}{16}");
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.postgresql.facts.RepositoryNote;
+import dev.koi.drivers.postgresql.facts.Serving;
 import dev.koi.drivers.postgresql.plan.PeerAddresses;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +39,7 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4, 5})
+  @ValueSource(ints = {3, 4, 5, 6})
   void markersAreFound(int level) throws IOException {
     Instance pg = master(level);
     assertThat(List.of(Marker.STARTED, Marker.PID, Marker.KOI_PROMOTED)).allMatch(pg::has);
@@ -47,32 +48,34 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4, 5})
+  @ValueSource(ints = {3, 4, 5, 6})
   void theNoteOfTheRepositoryIsRead(int level) throws IOException {
     String frozen = Disk.read(master(level).file(Marker.REPOSITORY));
     assertThat(RepositoryNote.parse(frozen).text()).isEqualToIgnoringWhitespace(frozen);
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4, 5})
+  @ValueSource(ints = {3, 4, 5, 6})
   void theDataFromBeforeTheRestoreDoesNotExpire(int level) throws IOException {
     Instance pg = master(level);
     new FormerDirectories(pg).limitTo(0);
     assertThat(Disk.names(Disk.parent(pg.data()))).anyMatch(name -> name.startsWith("main.old-"));
   }
 
-  @Test
-  void theAddressesOfThePeersAreRead() throws IOException {
-    Instance pg = master(5);
+  @ParameterizedTest
+  @ValueSource(ints = {5, 6})
+  void theAddressesOfThePeersAreRead(int level) throws IOException {
+    Instance pg = master(level);
     String frozen = Disk.read(pg.file(Marker.PEERS));
     PeerAddresses peers = PeerAddresses.of(pg.call(), frozen);
     assertThat(peers.byNode().values()).anyMatch(each -> each.getFirst().startsWith("10.9.0."));
     assertThat(peers.text()).isEqualTo(frozen);
   }
 
-  @Test
-  void aConversionThatAwaitsItsPromotionIsFound() throws IOException {
-    Instance next = instance(5, "converted", "17/main");
+  @ParameterizedTest
+  @ValueSource(ints = {5, 6})
+  void aConversionThatAwaitsItsPromotionIsFound(int level) throws IOException {
+    Instance next = instance(level, "converted", "17/main");
     assertThat(List.of(Marker.UPGRADING, Marker.CONVERTED)).allMatch(next::has);
     assertThat(next.read(Marker.PREDECESSOR)).isEqualTo("/var/lib/postgresql/15/main");
     assertThat(next.read(Marker.COPIED_CONFIG)).isEqualTo("/etc/postgresql/17/main");
@@ -81,11 +84,37 @@ class ReleasedFilesTest {
     assertThat(old.read(Marker.CONVERTING)).isEqualTo("/var/lib/postgresql/17/main");
   }
 
-  @Test
-  void theDataFromBeforeTheUpgradeDoesNotExpire() throws IOException {
-    Instance pg = instance(5, "upgraded", "main");
+  @ParameterizedTest
+  @ValueSource(ints = {5, 6})
+  void theDataFromBeforeTheUpgradeDoesNotExpire(int level) throws IOException {
+    Instance pg = instance(level, "upgraded", "main");
     new FormerDirectories(pg).limitTo(0);
     assertThat(Disk.list(Disk.parent(pg.data())))
         .anyMatch(folder -> Files.exists(Marker.KOI_UPGRADED.in(folder)));
+  }
+
+  @Test
+  void theAddressesOfThePoolersAreRead() throws IOException {
+    Instance pg = master(6);
+    String frozen = Disk.read(pg.file(Marker.POOLER_NODES));
+    PeerAddresses poolers = PeerAddresses.ofPoolers(pg.call(), frozen);
+    assertThat(poolers.byNode()).containsOnlyKeys("pool/a", "pool/b");
+    assertThat(poolers.text()).isEqualTo(frozen);
+  }
+
+  @Test
+  void theSizeOfTheMemoryIsRead() throws IOException {
+    Instance pg = master(6);
+    assertThat(new SizedMemory(pg).recorded().orElseThrow().megabytes()).isEqualTo(24102);
+    assertThat(pg.read(Marker.NODE_MEMORY)).matches("\\d+");
+  }
+
+  @Test
+  void theNoteOfHowTheMasterServesIsRead() throws IOException {
+    Serving serving = new Serving(Disk.read(master(6).file(Marker.KOI_SERVING)));
+    assertThat(serving.certificate()).isEqualTo(Serving.Certificate.ISSUED);
+    assertThat(serving.definition()).isNotEmpty();
+    assertThat(serving.addresses()).isNotEmpty();
+    assertThat(serving.rules()).anyMatch(rule -> rule.method().equals("scram-sha-256"));
   }
 }
