@@ -1,6 +1,7 @@
 """What people type, on a node that does not lead, and on one that is cut off."""
 
 import json
+import subprocess
 
 from harness.case import STEADY, ClusterCase, timing
 from harness.machines import now
@@ -31,6 +32,18 @@ class OrdersTest(ClusterCase):
         self.assertIsNotNone(self.site.log.first("end", "demote", master, begin))
         for machine in self.site.machines.values():
             self.assertEqual(other.name, self.view(machine, "status")["groups"][0]["master"])
+
+    def test_an_interrupted_order_says_that_it_may_go_on(self):
+        master, other = self.outsider()
+        self.site[master].order("demote", "takes 3")
+        self.addCleanup(self.site[master].order, "demote", None)
+        begin = now()
+        with subprocess.Popen(other.command("koi", "promote", other.name), env=other.environment(),
+                              stderr=subprocess.PIPE, text=True) as waiting:
+            self.eventually(lambda: self.site.log.first("begin", "demote", master, begin), "it has begun")
+            waiting.terminate()  # a background job ignores SIGINT; koi treats both alike
+            self.assertIn("The order may still be carried out", waiting.stderr.read())
+        self.eventually(lambda: self.site.log.masters() == [other.name], "the move goes on")
 
     def test_demote_leaves_nobody_master_until_elect(self):
         _, other = self.outsider()

@@ -8,10 +8,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class StallNotesTest {
-  private static final String SHOP = "group app { %s service shop { type systemd  unit shop.service %s } }";
+  private static final String SHOP =
+      "group app { %s service shop { type systemd  unit shop.service %s } }";
 
   @Test
-  void aNewUnitOnTheMasterIsNamedUnlessEitherAdviceIsTaken(@TempDir Path folder) throws IOException {
+  void aNewUnitOnTheMasterIsNamedUnlessEitherAdviceIsTaken(@TempDir Path folder)
+      throws IOException {
     TestNode node = new TestNode(folder, "");
     assertThat(StallNotes.of(node.plan(SHOP.formatted("profile normal", ""))))
         .singleElement()
