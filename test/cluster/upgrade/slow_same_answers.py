@@ -1,14 +1,13 @@
 """The same commands on a new cluster of the last release and of this checkout, with exit codes and JSON."""
 
-import json
-import shlex
 import shutil
 import unittest
 
+from answers import answers_of_both, ask, differences
 from definition_case import DefinitionCase, witness
 
 from harness.machines import ROOT
-from harness.versions import RELEASES, VersionedMachine, release
+from harness.versions import VersionedMachine
 
 DEFINITION = (
     witness()
@@ -111,19 +110,10 @@ ONE_LOST = "status\nwhy\nmove web c\nmember list\nsimulate --all\nkv set key 1"
 TWO_LOST = "status\nkv set key 1 --timeout 2s\nlocal"
 NO_DAEMON = "status\nlocal\nconfig check\nversion"
 
-# It is there only at a moment when a script runs.
-WHILE_RUNNING = ".services[].action str"
+DISTURBING = ("move", "drill", "undrain", "start", "restart", "config")
 
-
-def fields(value, path=""):
-    """The paths to all values, each with its type. The elements of a list share one path."""
-    if isinstance(value, dict):
-        return {field for key, inner in value.items() for field in fields(inner, f"{path}.{key}")}
-    if isinstance(value, list):
-        return {f"{path} list"} | {field for inner in value for field in fields(inner, f"{path}[]")}
-    if value is None:
-        return set()
-    return {f"{path} {'number' if type(value) in (int, float) else type(value).__name__}"}
+# Only a busy machine has had a problem by then.
+BY_CHANCE = [r"healthy: events: \.(code|severity)\b"]
 
 
 class Cluster(DefinitionCase):
@@ -140,13 +130,8 @@ class Cluster(DefinitionCase):
 
     def run_all(self, state, commands):
         for line in commands.strip().splitlines():
-            words = shlex.split(line.replace("FOLDER", str(self.site.folder)))
-            done = self.site["a"].run("koi", *words, "-o", "json", seconds=300)
-            found = set()
-            for text in done.stdout.splitlines():
-                found |= fields(json.loads(text)) if text.startswith(("{", "[{", "[]")) else set()
-            yield f"{state}: {line}", done.returncode, found
-            if state == "healthy" and words[0] in ("move", "drill", "undrain", "start", "restart", "config"):
+            yield ask(self.site, state, line)
+            if state == "healthy" and line.split()[0] in DISTURBING:
                 self.site["a"].koi("status", "--wait", "10s")
 
     def answers(self):
@@ -175,27 +160,9 @@ class Cluster(DefinitionCase):
         yield from self.run_all("no daemon", NO_DAEMON)
 
 
-def answers_of(checkout):
-    kind = type("Cluster", (Cluster,), {"root": checkout})
-    try:
-        kind.setUpClass()
-        return list(kind().answers())
-    finally:
-        kind.doClassCleanups()
-
-
 class SameAnswersTest(unittest.TestCase):
     def test_each_exit_code_and_each_field_of_the_release_is_kept(self):
-        before, now = answers_of(release(max(RELEASES))), answers_of(ROOT)
-        self.assertGreaterEqual({code for _, code, _ in before}, {0, 1, 2, 3, 4})
-        self.assertGreater(sum(len(found) for _, _, found in before), 1000)
-        differences = []
-        for (command, code, found), (_, new_code, new_found) in zip(before, now, strict=True):
-            print(command, code, len(found))
-            if code != new_code:
-                differences.append(f"{command}: exit code {code} is now {new_code}")
-            if command == "healthy: events":  # Only a busy machine has had a problem by then.
-                found -= {".code str", ".severity str"}
-            if missing := {field for field in found - new_found if not field.endswith(WHILE_RUNNING)}:
-                differences.append(f"{command}: lacks {sorted(missing)}")
-        self.assertEqual("", "\n".join(differences))
+        pairs = answers_of_both(Cluster)
+        self.assertGreaterEqual({old.code for old, _ in pairs}, {0, 1, 2, 3, 4})
+        self.assertGreater(sum(len(old.fields) for old, _ in pairs), 1000)
+        self.assertEqual("", differences(pairs, BY_CHANCE))
