@@ -203,6 +203,16 @@ def engine_root() -> Path:
     return CACHE / name
 
 
+def engine_and_pooler_root() -> Path:
+    """The same with PgBouncer, whose unit is enabled as the package leaves it."""
+    name = f"{SUITES[13]}-engines-poolers"
+    with building(name) as root:
+        if root:
+            run("cp", "-a", engine_root(), root)
+            install_stopped(root, "pgbouncer")
+    return CACHE / name
+
+
 def network_manager_root() -> Path:
     """The minimal root of Debian 13 with NetworkManager, which is not enabled, and a DHCP server."""
     name = f"{SUITES[13]}-network-manager"

@@ -19,7 +19,6 @@ from harness.debian import ROOT, eventually
 from harness.network import Network
 
 REGISTRY = "registry.example.com"
-NODES = "abc"
 
 APPLICATION = r"""#!/bin/sh
 trap 'exit 0' TERM
@@ -72,9 +71,11 @@ def write(machine: Container, path: str, text: str) -> None:
 
 
 class EngineSite:
-    def __init__(self, cleanup: contextlib.ExitStack) -> None:
+    node_names, registry_name = "abc", "d"
+
+    def __init__(self, cleanup: contextlib.ExitStack, root: Path | None = None) -> None:
         self.cleanup = cleanup
-        self.root = debian.engine_root()
+        self.root = root or debian.engine_root()
         self.folder = Path(cleanup.enter_context(tempfile.TemporaryDirectory(dir=debian.CACHE.resolve())))
         (self.folder / "log").mkdir()
         self.writes = self.folder / "log/writes"
@@ -82,13 +83,19 @@ class EngineSite:
         self.writes.chmod(0o666)
         self.network = Network()
         cleanup.callback(self.network.remove)
-        self.machines = {name: self.new_machine(name) for name in NODES}
-        self.registry = self.new_machine("d")
+        self.machines = {name: self.new_machine(name) for name in self.node_names}
+        self.registry = self.new_machine(self.registry_name)
         self.fill_registry()
         for machine in self.machines.values():
-            shutil.copy(ROOT / "packaging/systemd/koinode.service", machine.home)
-            machine.run(f"ln -s {ROOT}/bin/koi /usr/bin && ln -s {ROOT}/bin/koinode /usr/sbin")
-            machine.run("mv koinode.service /etc/systemd/system && systemctl daemon-reload")
+            self.install_koi(machine)
+
+    def install_koi(self, machine: Container) -> None:
+        shutil.copy(ROOT / "packaging/systemd/koinode.service", machine.home)
+        machine.run(f"ln -s {ROOT}/bin/koi /usr/bin && ln -s {ROOT}/bin/koinode /usr/sbin")
+        machine.run("mv koinode.service /etc/systemd/system && systemctl daemon-reload")
+
+    def address(self, name: str) -> str:
+        return f"192.0.2.{(self.node_names + self.registry_name).index(name) + 1}"
 
     def new_machine(self, name: str) -> Container:
         disk = self.folder / name
@@ -103,7 +110,7 @@ class EngineSite:
             machine.share(path, path)
         machine.share(self.folder / "log", "/mnt/log")
         self.boot(machine)
-        write(machine, "/etc/hosts", f"127.0.0.1 localhost\n192.0.2.4 {REGISTRY}\n")
+        write(machine, "/etc/hosts", f"127.0.0.1 localhost\n{self.address(self.registry_name)} {REGISTRY}\n")
         write(machine, "/etc/containers/containers.conf", CONTAINERS_CONF)
         insecure = f'[[registry]]\nlocation = "{REGISTRY}"\ninsecure = true\n'
         write(machine, "/etc/containers/registries.conf.d/test.conf", insecure)
@@ -111,7 +118,7 @@ class EngineSite:
         return machine
 
     def boot(self, machine: Container) -> None:
-        self.network.connect(machine.name, "lan", f"192.0.2.{'abcd'.index(machine.name) + 1}/24")
+        self.network.connect(machine.name, "lan", f"{self.address(machine.name)}/24")
         machine.boot()
 
     def reboot(self, name: str, meanwhile: Callable[[], object]) -> None:
