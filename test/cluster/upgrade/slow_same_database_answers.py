@@ -233,6 +233,6 @@ class Cluster(BackupCase):
 class SameDatabaseAnswersTest(unittest.TestCase):
     def test_each_exit_code_and_each_field_of_the_release_is_kept(self) -> None:
         pairs = answers_of_both(Cluster)
-        self.assertGreaterEqual({old.code for old, _ in pairs}, {0, 1, 2, 4})
+        self.assertGreaterEqual({old.code for old, _ in pairs}, {0, 1, 2, 3, 4})
         self.assertGreater(sum(len(old.fields) for old, _ in pairs), 5000)
         self.assertEqual("", differences(pairs, BY_CHANCE))
