@@ -148,7 +148,7 @@ class Cluster(DefinitionCase):
         self.power_off("c")
         self.eventually(lambda: self.site["a"].status()["verdict"] == "DEGRADED", "c is missed")
         self.eventually(
-            lambda: '"severity"' in self.site["a"].koi("events", "-o", "json").stdout, "its event"
+            lambda: "NODE_NOT_HEARD" in self.site["a"].koi("events", "-o", "json").stdout, "its event"
         )
         yield from self.run_all("one lost", "events")
         yield from self.run_all("one lost", ONE_LOST)
