@@ -20,9 +20,9 @@ def round_trip(node: Node, command: str) -> float:
         link.connect(str(node.folder / "run/koi.sock"))
         begin = time.monotonic()
         link.sendall(f'{{"version": 1, "command": "{command}"}}\n'.encode())
+        link.recv(1, socket.MSG_PEEK)
+        millis = 1000 * (time.monotonic() - begin)
         with link.makefile("rb", buffering=1 << 20) as answer:
-            answer.peek()
-            millis = 1000 * (time.monotonic() - begin)
             line = answer.readline()
     if f'"{command}":{{'.encode() not in line:
         raise Failure(f"{node.name} answered {command} with {line[:200]!r}")
