@@ -2,16 +2,30 @@ package dev.koi.sim;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.node.port.Disk;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The verdict follows from predicted failovers, and status names each cause once. */
 @Tag("long")
 class DerivedVerdictTest {
+
+  private record EmptyDisk(Disk real) implements Disk {
+    @Override
+    public byte @Nullable [] read(String name) {
+      return null;
+    }
+
+    @Override
+    public void save(String name, byte[] content, long ticket) {
+      real.save(name, content, ticket);
+    }
+  }
 
   private static GroupCluster ledByA(GroupCluster cluster) {
     cluster.ask(Request.about(Command.MEMBER_TRANSFER, "a"));
@@ -69,11 +83,14 @@ class DerivedVerdictTest {
   @Test
   void aReplacedNodeStaysOutOfStatusWhenItsReplacementIsSilent() {
     GroupCluster cluster = ledByA(new GroupCluster(""));
+    String replaced = cluster.status().nodes().getLast().id();
     cluster.node("c").killDaemon();
     cluster.node("c").loseJournal();
+    cluster.ports = (_, given) -> Exchanged.disk(given, new EmptyDisk(given.disk()));
     cluster.node("c").startDaemon();
     cluster.settle();
     String replacement = cluster.status().nodes().getLast().id();
+    assertThat(replacement).isNotEqualTo(replaced);
     cluster.node("c").killDaemon();
     cluster.settle();
     assertThat(cluster.status().nodes())
