@@ -126,6 +126,18 @@ class SuspendedMasterTest {
   }
 
   @Test
+  void resumesAfterAPauseBeforeTheSuccessorsFirstCheckHasEnded() {
+    start(false);
+    stage.ask(master, Request.of(Command.HANDOVER));
+    while (master.handedOver == 0 || master.inspect() == null) {
+      cluster.pass(ofMillis(1));
+    }
+    master.pauseWithGuards();
+    cluster.pass(ofSeconds(1));
+    assertResumes();
+  }
+
+  @Test
   void isDemotedUntilAPoolerThatAnEarlierReleaseStartedIsRestarted() {
     start(false);
     master.hidesTrees = true;

@@ -5,6 +5,7 @@ import dev.koi.core.message.Action;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.replication.ReplicaFacts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -121,7 +122,8 @@ public final class RunnerHandover {
               Objects.requireNonNull(stateOf(service)),
               promotion == null ? Map.of() : promotion.scripts(),
               ofPromote,
-              sessions(service.sessions(), take)));
+              sessions(service.sessions(), take),
+              service.findings().freezable()));
     }
     return all;
   }
@@ -173,7 +175,9 @@ public final class RunnerHandover {
                   .withPromotion(promotion.withSessions(ofPromote));
             }
           };
-      services.put(snapshot.name(), resumed.withSessions(sessions, null));
+      Findings known =
+          Findings.NONE.withReported(List.of(), ReplicaFacts.NONE, snapshot.freezable());
+      services.put(snapshot.name(), resumed.withSessions(sessions, null).with(known));
     }
     Goal goal = held == null ? new Goal.Up() : new Goal.Master(held, false);
     return new Resumed(

@@ -24,6 +24,7 @@ import java.util.TreeMap;
  * @param promotedWith the scripts that were there at promote, and must be demoted (SAFETY R5)
  * @param promoteSessions no process of these may live when a demotion is confirmed
  * @param sessions those of its other scripts
+ * @param freezable whether its latest status has found the server in the group's trees (SAFETY S1)
  */
 public record ServiceSnapshot(
     ServiceName name,
@@ -31,7 +32,8 @@ public record ServiceSnapshot(
     State state,
     Map<Action, Script> promotedWith,
     List<Session> promoteSessions,
-    List<Session> sessions) {
+    List<Session> sessions,
+    boolean freezable) {
 
   public ServiceSnapshot {
     EnumMap<Action, Script> sorted = new EnumMap<>(Action.class);

@@ -126,7 +126,8 @@ class HandoverStateTest {
             ServiceSnapshot.State.READY,
             Map.of(),
             List.of(),
-            List.of());
+            List.of(),
+            false);
     var folder = new GroupSnapshot.Folder(GroupSpec.Type.SCRIPT, "/etc/" + name, "/");
     return new GroupSnapshot(name, folder, lease, List.of(service), List.of(), null);
   }

@@ -161,7 +161,8 @@ public final class HandoverCodec {
             .setSettings(service.settings())
             .setState(word(service.state()))
             .addAllPromoteSessions(encodeSessions(service.promoteSessions()))
-            .addAllSessions(encodeSessions(service.sessions()));
+            .addAllSessions(encodeSessions(service.sessions()))
+            .setFreezable(service.freezable());
     service
         .promotedWith()
         .forEach(
@@ -193,7 +194,8 @@ public final class HandoverCodec {
         named(p.getState(), ServiceSnapshot.State.values(), HandoverCodec::word),
         scripts,
         decodeSessions(p.getPromoteSessionsList()),
-        decodeSessions(p.getSessionsList()));
+        decodeSessions(p.getSessionsList()),
+        p.getFreezable());
   }
 
   private static String word(ServiceSnapshot.State state) {

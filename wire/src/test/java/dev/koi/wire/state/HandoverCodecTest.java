@@ -44,7 +44,7 @@ class HandoverCodecTest {
     return state(false);
   }
 
-  private static HandoverState state(boolean peerAnswered) {
+  private static HandoverState state(boolean laterFields) {
     var folder = new GroupSnapshot.Folder(GroupSpec.Type.SCRIPT, "/s", "/");
     var lease =
         new GroupSnapshot.HeldLease(
@@ -57,10 +57,17 @@ class HandoverCodecTest {
             Map.of(
                 Action.DEMOTE, new Script("/s/db/demote", 4, 5, "ab", false, "it has no mode x")),
             List.of(new Session(100, "db promote")),
-            List.of(new Session(101, "db start")));
+            List.of(new Session(101, "db start")),
+            laterFields);
     var standby =
         new ServiceSnapshot(
-            SPEC.name(), "cd", ServiceSnapshot.State.NOT_READY, Map.of(), List.of(), List.of());
+            SPEC.name(),
+            "cd",
+            ServiceSnapshot.State.NOT_READY,
+            Map.of(),
+            List.of(),
+            List.of(),
+            false);
     var follows = new ReplicaSnapshot.Standby(new Epoch(9), new Replica(NODE, new NodeName("b")));
     return new HandoverState(
         new Incarnation(NODE, new UUID(3, 4), -5),
@@ -79,7 +86,7 @@ class HandoverCodecTest {
             new GroupSnapshot(
                 new GroupName("g"), folder, null, List.of(standby), List.of(), follows)),
         List.of(new Session(102, "db follow")),
-        peerAnswered);
+        laterFields);
   }
 
   private static Duration ms(long millis) {
