@@ -97,6 +97,15 @@ class PoolersTest(ScriptsCase):
         self.check_mixed_databases()
         self.check_late_pause_after_a_failover(pooler)
 
+    def test_a_move_waits_for_a_pooler_that_has_just_fallen_silent(self):
+        self.begin("poolers", self.b)
+        # With a full backlog, the kernel ignores new connections as a lost machine does.
+        with socket.create_server(("127.0.0.1", self.port), backlog=0):
+            self.enterContext(socket.create_connection(("127.0.0.1", self.port)))
+            self.assertIn(f"cannot reach PgBouncer at 127.0.0.1:{self.port}", self.prepare("master", 93))
+            time.sleep(10)
+            self.prepare("master")
+
     def check_successor_without_login(self):
         file = self.b.service / "pooler.password"
         password = file.read_text()

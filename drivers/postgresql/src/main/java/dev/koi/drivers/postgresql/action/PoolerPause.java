@@ -14,6 +14,7 @@ import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.plan.Pooler;
 import dev.koi.drivers.postgresql.plan.PoolerRules;
 import dev.koi.drivers.postgresql.plan.PoolerRules.Pause;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +28,15 @@ import java.util.function.Function;
  */
 public record PoolerPause(Instance pg) {
 
+  /**
+   * A move waits this long for a pooler that has fallen silent, whose clients may still be there.
+   */
+  private static final Duration LONGEST_SILENCE = Duration.ofSeconds(10);
+
   private record Session(PoolerConsole console, PoolerRules rules) {}
+
+  /** A pooler has a session, or is awaited with a cause, or neither if it is left out. */
+  private record Opening(Optional<Session> session, Optional<String> awaited) {}
 
   private record Unresumed(List<Pause> pauses, String cause) {}
 
@@ -56,8 +65,13 @@ public record PoolerPause(Instance pg) {
   /** Returns what the move must wait for. */
   private Optional<String> tryPause() {
     List<Pause> pauses = new ArrayList<>(pausesOf(resumeRecorded(false)));
-    List<Session> sessions = inParallel(new Configuration(pg).poolers(), this::open);
+    List<Opening> openings = Background.map(new Configuration(pg).poolers(), this::open);
+    List<Session> sessions = openings.stream().flatMap(each -> each.session().stream()).toList();
     try {
+      Optional<String> silent = openings.stream().flatMap(o -> o.awaited().stream()).findFirst();
+      if (silent.isPresent()) {
+        return silent;
+      }
       // A transaction that is old already would probably keep all other clients waiting in vain.
       Optional<String> old = longTransaction(sessions.stream().map(Session::rules).toList());
       if (old.isPresent() || sessions.isEmpty()) {
@@ -71,14 +85,19 @@ public record PoolerPause(Instance pg) {
     }
   }
 
-  private Optional<Session> open(Pooler pooler) {
+  private Opening open(Pooler pooler) {
     PoolerConsole console = new PoolerConsole(pg, pooler, true);
     try {
-      return Optional.of(new Session(console, new PoolerRules(pooler, console.look())));
-    } catch (Failure _) {
+      Session session = new Session(console, new PoolerRules(pooler, console.look()));
+      PoolerConsole.noteReached(pg, pooler);
+      return new Opening(Optional.of(session), Optional.empty());
+    } catch (Failure e) {
       console.close();
       pg.conditions().clear("poolers"); // The next `status` reports it with its cause.
-      return Optional.empty();
+      boolean awaited =
+          console.wasSilent() && !PoolerConsole.isUnreachedFor(pg, pooler, LONGEST_SILENCE);
+      String cause = "it cannot reach " + pooler.subject() + " to pause it: " + e.text();
+      return new Opening(Optional.empty(), awaited ? Optional.of(cause) : Optional.empty());
     }
   }
 

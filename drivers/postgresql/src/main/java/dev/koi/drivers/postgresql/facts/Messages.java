@@ -125,6 +125,12 @@ public final class Messages {
         "due to administrator");
   }
 
+  /** Whether a connection has failed without any answer, as it does during a network fault. */
+  public static boolean isSilence(String errors) {
+    return Text.containsAny(
+        errors, "timed out", "timeout expired", "No route to", "is unreachable");
+  }
+
   /** Whether the server has answered with an error, at the login or later. */
   public static boolean isFromServer(String errors) {
     return SEVERE.matcher(errors).find();

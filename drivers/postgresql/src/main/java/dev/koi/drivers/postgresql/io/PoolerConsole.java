@@ -6,13 +6,17 @@ import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Dialogue;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.PoolerFacts;
 import dev.koi.drivers.postgresql.facts.PoolerFacts.Row;
 import dev.koi.drivers.postgresql.plan.Pooler;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -40,6 +44,7 @@ public final class PoolerConsole implements AutoCloseable {
   private final Pooler pooler;
   private final boolean pausing;
   private final Dialogue dialogue;
+  private boolean silent;
 
   /**
    * Only a session that is opened with {@code pausing} may pause: see {@link #hasPausingSession}.
@@ -227,6 +232,24 @@ public final class PoolerConsole implements AutoCloseable {
     }
   }
 
+  /** Whether the last failure may be the network's, since the pooler has refused nothing. */
+  public boolean wasSilent() {
+    return silent;
+  }
+
+  /** Whether its failures have lasted that long, since the last {@link #noteReached}. */
+  public static boolean isUnreachedFor(Instance pg, Pooler pooler, Duration time) {
+    return pg.conditions().hasLasted(condition(pooler), time);
+  }
+
+  public static void noteReached(Instance pg, Pooler pooler) {
+    pg.conditions().clear(condition(pooler));
+  }
+
+  private static String condition(Pooler pooler) {
+    return "pooler-" + URLEncoder.encode(pooler.address(), StandardCharsets.UTF_8);
+  }
+
   private static String argument(String database) {
     return database.isEmpty() ? "" : " \"" + database.replace("\"", "\"\"") + "\"";
   }
@@ -262,6 +285,7 @@ public final class PoolerConsole implements AutoCloseable {
     if (!result.ok()) {
       // A dialogue keeps no error output, so another login finds the cause.
       Command.Result login = result.timedOut() ? result : psql().within(SECONDS).run();
+      silent = login.ok() || login.timedOut() || Messages.isSilence(login.errors());
       throw new Failure(login.ok() ? "it has closed the connection" : Psql.cause(login));
     }
     List<String> lines = Text.lines(result.out());

@@ -11,8 +11,6 @@ import dev.koi.drivers.postgresql.io.PauseRecord;
 import dev.koi.drivers.postgresql.io.PoolerConsole;
 import dev.koi.drivers.postgresql.plan.Pooler;
 import dev.koi.drivers.postgresql.plan.PoolerRules;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
@@ -50,7 +48,6 @@ record PoolerCheck(Instance pg) {
   }
 
   private Result look(Pooler pooler, boolean recorded) {
-    String condition = "pooler-" + URLEncoder.encode(pooler.address(), StandardCharsets.UTF_8);
     PoolerRules rules;
     try (PoolerConsole console = new PoolerConsole(pg, pooler, false)) {
       rules = new PoolerRules(pooler, console.look());
@@ -64,12 +61,12 @@ record PoolerCheck(Instance pg) {
                   ? "koi keeps trying; if its clients wait, give RESUME on its console"
                   : pooler.adviceForLogin());
       boolean mayBeStarting =
-          !recorded
-              && !pooler.nodeAddresses().isEmpty()
-              && !pg.conditions().hasLasted(condition, STARTUP);
+          !PoolerConsole.isUnreachedFor(pg, pooler, STARTUP)
+              && !recorded
+              && !pooler.nodeAddresses().isEmpty();
       return new Result(pooler, false, mayBeStarting ? List.of() : List.of(unreachable));
     }
-    pg.conditions().clear(condition);
+    PoolerConsole.noteReached(pg, pooler);
     // A move may have paused it since the record was read.
     boolean pausedByKoi =
         recorded
