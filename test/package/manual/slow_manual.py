@@ -248,7 +248,7 @@ class PostgresqlTest(PostgresqlCase):
         a.run(f"koi export | sed '/drill_window/d; /template postgresql/a {keys}' >cluster.conf")
         a.run("koi apply cluster.conf")
         self.await_ok()
-        a.run("koi drill default --only backup")
+        a.run("koi drill --only backup")
 
         self.apply_example("postgresql")
         self.assertEqual("t\n", self.sql("SELECT pg_is_in_recovery() FROM notes", "192.0.2.11"))

@@ -72,8 +72,13 @@ public final class DrillAdmission {
     }
     SortedSet<GroupName> groups = Groups.inUse(at.agreed(), at.heard());
     GroupName group = asked.group();
-    if (group == null && groups.size() == 1) {
-      group = groups.getFirst();
+    boolean onlyBackup = Objects.requireNonNull(asked.drill()).scope() == Drill.Scope.BACKUP;
+    List<GroupName> possible =
+        groups.stream()
+            .filter(each -> !onlyBackup || at.agreed().group(each).replicas() != null)
+            .toList();
+    if (group == null && (groups.size() == 1 || possible.size() == 1)) {
+      group = possible.isEmpty() ? groups.getFirst() : possible.getFirst();
     }
     if (group == null || !groups.contains(group)) {
       return new ReplicaOperations.Refused(
