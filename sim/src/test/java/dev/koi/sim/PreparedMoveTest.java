@@ -3,7 +3,9 @@ package dev.koi.sim;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.drill.Drill;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Rollout;
@@ -84,6 +86,10 @@ class PreparedMoveTest {
   private void start(DrillFault fault, Drill.Schedule schedule) {
     Operation drill =
         Operation.ofDrill(null, new NodeName(one), Drill.asked(fault, Drill.Scope.ALL, schedule));
+    start(drill, false);
+  }
+
+  private void start(Operation operation, boolean inPlace) {
     var request =
         new ChangeRequest(
             ChangeRequest.Intent.COMMIT,
@@ -95,8 +101,8 @@ class PreparedMoveTest {
             0,
             null,
             "",
-            drill,
-            RolloutOptions.of(false, false, 300, 8_000),
+            operation,
+            RolloutOptions.of(inPlace, false, 300, 8_000),
             ChangeRequest.ANY);
     ChangeAnswer started = answer(then -> client.change(request, Bundle.EMPTY, then));
     assertThat(started.state()).isEqualTo(ChangeAnswer.State.STARTED);
@@ -138,6 +144,71 @@ class PreparedMoveTest {
     cluster.replica(rest.getLast()).replays = false;
     pass(3);
     assertThat(cluster.master()).isEqualTo(rest.getLast());
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMoveIsAnsweredAfterAChangeOfTheLeader(boolean askedOnLeader) {
+    SimNode leader = cluster.stage.leader();
+    String target = leader.name().equals(one) ? other : one;
+    SimNode asked = askedOnLeader ? leader : cluster.node(target);
+    cluster.replica(target).replays = true;
+    List<String> lines = new ArrayList<>();
+    asked.clients = (_, line) -> lines.add(line);
+    cluster.stage.ask(asked, Request.about(Command.PROMOTE, target));
+    pass(1);
+    cluster.stage.order(
+        cluster.node(leader.name().equals(home) ? other : home), Command.MEMBER_TRANSFER, target);
+    cluster.await("another node leads", () -> cluster.stage.leader() == cluster.node(target));
+    pass(1);
+    cluster.replica(target).replays = false;
+    pass(5);
+    assertThat(lines).anyMatch(line -> line.contains(target + " is master"));
+  }
+
+  @Test
+  void aMoveThatIsUnderWayIsNotRefusedWhileItsSuccessorIsSilent() {
+    String target = cluster.stage.leader().name().equals(one) ? other : one;
+    cluster.replica(target).replays = true;
+    order(Command.PROMOTE, target, false);
+    pass(2);
+    cluster.stage.cut(cluster.stage.around(cluster.node(target).index()));
+    pass(1);
+    client.askOnly(cluster.stage.leader());
+    order(Command.PROMOTE, target, false);
+    cluster.stage.heal();
+    cluster.replica(target).replays = false;
+    pass(5);
+    assertThat(cluster.master()).isEqualTo(target);
+  }
+
+  private void restartInPlace() {
+    start(
+        Operation.of(
+            Operation.Verb.RESTART, new ServiceName("db"), GroupName.DEFAULT, new NodeName(home)),
+        true);
+  }
+
+  @Test
+  void aRestartInPlacePausesTheClientsBeforeTheMasterStops() {
+    restartInPlace();
+    cluster.await("the master stops", () -> cluster.master().isEmpty());
+    assertThat(probes.clientsPaused).isTrue();
+    assertThat(end().failure()).isNull();
+    assertThat(cluster.master()).isEqualTo(home);
+    assertThat(probes.clientsPaused).isFalse();
+  }
+
+  @Test
+  void aRestartInPlaceGoesOnIfTheMasterDoesNotGetReady() {
+    probes.dumping.add(home);
+    restartInPlace();
+    pass(3);
+    assertUndisturbed();
+    assertThat(end().failure()).isNull();
+    assertThat(epoch()).isEqualTo(epoch + 1);
+    assertThat(cluster.master()).isEqualTo(home);
+    assertThat(probes.clientsPaused).isFalse();
   }
 
   @Test

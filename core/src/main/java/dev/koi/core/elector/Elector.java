@@ -452,7 +452,7 @@ public final class Elector {
     if (forced != null) {
       relocate(name, group, node, forced);
     } else if (group.manual()) {
-      // A conversion names the holder as the target, so that its clients are paused as for a move.
+      // A conversion or a restart names the holder as the target, so that its clients are paused.
       if (!node.equals(group.target()) || isPrepared(name, node, List.of(node), true)) {
         recall(name, group, node, Recall.MANUAL);
       }

@@ -1,6 +1,7 @@
 package dev.koi.core.rollout;
 
 import dev.koi.core.agreed.GroupState;
+import dev.koi.core.elector.PrepareRules;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
@@ -31,7 +32,7 @@ final class ManualHolds {
         turn.hold(turn.holds.without(hold));
       } else if (servesTarget(hold) && isNeeded(hold)) {
         if (!state.manual() && turn.at.agreed().spec().isDeclared(group)) {
-          turn.steer(group, true, null);
+          turn.steer(group, true, isPreparedFirst(hold) ? hold.node() : null);
         }
       } else if (state.manual()) {
         RolloutTurn.Node master = turn.node(hold.node());
@@ -41,6 +42,21 @@ final class ManualHolds {
         turn.hold(turn.holds.without(hold));
       }
     }
+  }
+
+  /**
+   * Whether the master pauses its clients before it stops, as for a move. If that is given up, it
+   * stops without. Another revision may no longer name the poolers that it would have to resume.
+   */
+  private boolean isPreparedFirst(Holds.Manual hold) {
+    GroupName group = hold.group();
+    RolloutTurn.Node master = turn.node(hold.node());
+    return !turn.procedure.installsRevision()
+        && master != null
+        && turn.at.agreed().group(group).isHeldBy(master.id())
+        && isHealthy(group, master)
+        && !record.withoutStandby.contains(group)
+        && (record.prepared.add(group) || PrepareRules.failure(turn.at, group, true) == null);
   }
 
   /**

@@ -37,6 +37,9 @@ final class RolloutRecord {
   /** The groups whose master was demoted so that all nodes could change at once. */
   final Set<GroupName> stopped = new TreeSet<>();
 
+  /** The groups whose master was asked to prepare its restart in place. */
+  final Set<GroupName> prepared = new TreeSet<>();
+
   /** The groups whose master was restarted before its standbys. */
   final Set<GroupName> masterFirst = new TreeSet<>();
 

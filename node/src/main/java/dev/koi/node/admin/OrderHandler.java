@@ -21,7 +21,6 @@ import dev.koi.wire.api.Response;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,16 +42,12 @@ public final class OrderHandler implements RequestHandler {
    * @param until when the answer is given up; the order itself goes on
    */
   private record Order(
-      Command command,
-      OrderType type,
-      Plan.Accepted plan,
-      Moment until,
-      Consumer<Response> answer) {
+      Request request, OrderType type, Plan.Accepted plan, Moment until, Reply reply) {
 
     boolean replaces(Order earlier) {
       return type.equals(earlier.type)
-          && type.canConflict(command)
-          && type.canConflict(earlier.command)
+          && type.canConflict(request.command())
+          && type.canConflict(earlier.request.command())
           && type.replaces(plan, earlier.plan);
     }
   }
@@ -72,17 +67,16 @@ public final class OrderHandler implements RequestHandler {
 
   @Override
   public void handle(Request request, Moment until, Moment now, Reply reply) {
-    Consumer<Response> answer = reply::with;
     Situation at = cluster.situation(now);
     if (at == null) {
       reply.again();
       return;
     }
     switch (plans.plan(request, at)) {
-      case Plan.Refused refused -> answer.accept(refused.response());
+      case Plan.Refused refused -> reply.with(refused.response());
       case Plan.Accepted plan -> {
         OrderType type = plans.typeOf(request.command());
-        Order order = new Order(request.command(), type, plan, until, answer);
+        Order order = new Order(request, type, plan, until, reply);
         supersede(order);
         for (Change change : plan.changes()) {
           if (change instanceof Change.Released r) { // before: then it is still known by its name
@@ -98,7 +92,7 @@ public final class OrderHandler implements RequestHandler {
         }
         diary.note(new NodeReason.Ordered(type.describe(request), request.by(), request.reason()));
         if (request.noWait()) {
-          answer.accept(Response.done("accepted: order " + type.describe(request)));
+          reply.with(Response.done("accepted: order " + type.describe(request)));
         } else {
           pending.add(order);
         }
@@ -113,10 +107,15 @@ public final class OrderHandler implements RequestHandler {
   @Override
   public void step(Moment now) {
     for (Order order : List.copyOf(pending)) {
+      if (!cluster.leads() && order.type().mayBeRepeated(order.request())) {
+        pending.remove(order);
+        order.reply().again();
+        continue;
+      }
       Response response = cluster.leads() ? outcome(order, now) : lost();
       if (response != null) {
         pending.remove(order);
-        order.answer().accept(response);
+        order.reply().with(response);
       }
     }
   }
@@ -139,7 +138,7 @@ public final class OrderHandler implements RequestHandler {
 
   @Override
   public void close() {
-    pending.forEach(order -> order.answer().accept(Outcomes.stopping()));
+    pending.forEach(order -> order.reply().with(Outcomes.stopping()));
     pending.clear();
   }
 
@@ -157,8 +156,8 @@ public final class OrderHandler implements RequestHandler {
       if (later.replaces(order)) {
         pending.remove(order);
         order
-            .answer()
-            .accept(Response.refused(Refusal.SUPERSEDED, "a later command replaced this one"));
+            .reply()
+            .with(Response.refused(Refusal.SUPERSEDED, "a later command replaced this one"));
       }
     }
   }

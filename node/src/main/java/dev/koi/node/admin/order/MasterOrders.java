@@ -69,6 +69,12 @@ final class MasterOrders implements OrderType {
   }
 
   @Override
+  public boolean mayBeRepeated(Request request) {
+    boolean moves = request.command() == Command.MOVE || request.command() == Command.PROMOTE;
+    return moves && !request.acceptDataLoss();
+  }
+
+  @Override
   public Plan plan(Request request, @Nullable GroupName named, Situation at) {
     GroupName group = named == null ? GroupName.DEFAULT : named;
     if (named == null && GroupNames.unknown(cluster, group.text(), request.command()) != null) {
@@ -109,11 +115,21 @@ final class MasterOrders implements OrderType {
     if (peer == null) {
       return Plans.unknown(cluster, request);
     }
-    Epoch epoch = at.agreed().group(group).epoch();
+    GroupState state = at.agreed().group(group);
+    Epoch epoch = state.epoch();
     Moment began = at.now();
-    if (at.agreed().group(group).isHeldBy(peer.id())) {
-      return steer(
-          group, false, peer.id(), false, now -> moved(group, peer.id(), epoch, began, now));
+    Plan.Completion moved = now -> moved(group, peer.id(), epoch, began, now);
+    if (state.isHeldBy(peer.id())) {
+      return steer(group, false, peer.id(), false, moved);
+    }
+    // A new leader gets the order again, perhaps while the successor is not heard or not ready.
+    if (peer.id().equals(state.target())
+        && !state.manual()
+        && !state.acceptsLoss()
+        && !request.force()
+        && !request.acceptDataLoss()
+        && ReplicaOrders.blocked(group, at) == null) {
+      return new Plan.Accepted(group, Set.of(), List.of(), moved);
     }
     Fitness fitness = Candidates.forOrder(at).fitnessApartFromData(peer, group);
     String of = group.equals(GroupName.DEFAULT) ? "" : " of " + group;
@@ -126,12 +142,7 @@ final class MasterOrders implements OrderType {
               ? null
               : ReplicaOrders.objection(replicas, peer, group, at, acceptsLoss);
       return objection == null
-          ? steer(
-              group,
-              false,
-              peer.id(),
-              acceptsLoss,
-              now -> moved(group, peer.id(), epoch, began, now))
+          ? steer(group, false, peer.id(), acceptsLoss, moved)
           : Plan.refused(
               Refusal.NOT_ELIGIBLE,
               peer.card().name() + " cannot be master" + of + " now: " + objection);
