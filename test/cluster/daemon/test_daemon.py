@@ -349,6 +349,7 @@ class RefusalTest(AloneCase):
             state.unlink() if kept is None else state.write_bytes(kept)
 
     def test_a_host_name_that_is_no_node_name(self):
+        (self.machine.folder / "state/name").unlink(missing_ok=True)  # It would take the place of the host's.
         done = self.machine.run("../test/cluster/named", "a b", ROOT / "bin/koinode")
         self.assertEqual(1, done.returncode, done.stdout)
         self.assertIn("the host name a b is no node name: write node.name", done.stdout)
