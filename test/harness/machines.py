@@ -49,7 +49,8 @@ def but_for_a_witness(view):
 def but_for(view, beginnings):
     """The view without the problems that begin with one of these texts."""
     others = [problem for problem in view["problems"] if not problem["text"].startswith(beginnings)]
-    alone = view["verdict"] == "DEGRADED" and view["problems"] and not others
+    explained = len(others) < len(view["problems"]) and all(problem.get("notice") for problem in others)
+    alone = view["verdict"] == "DEGRADED" and explained
     return {**view, "problems": others, "verdict": "OK" if alone else view["verdict"]}
 
 
