@@ -167,6 +167,26 @@ class PreparedMoveTest {
   }
 
   @Test
+  void aFormerLeaderDoesNotRepeatAMoveWhoseCommandHasEnded() {
+    SimNode leader = cluster.stage.leader();
+    String target = leader.name().equals(one) ? other : one;
+    cluster.replica(target).replays = true;
+    leader.tell(new Event.Asked(4711, Request.about(Command.PROMOTE, target)));
+    pass(1);
+    leader.tell(new Event.HungUp(4711));
+    cluster.stage.cut(cluster.stage.around(leader.index()));
+    cluster.await(
+        "another node leads",
+        () -> cluster.stage.leader() != null && cluster.stage.leader() != leader);
+    client.askOnly(cluster.stage.leader());
+    ask(Request.of(Command.DEMOTE));
+    cluster.replica(target).replays = false;
+    cluster.stage.heal();
+    pass(8);
+    assertThat(cluster.master()).isEmpty();
+  }
+
+  @Test
   void aMoveThatIsUnderWayIsNotRefusedWhileItsSuccessorIsSilent() {
     String target = cluster.stage.leader().name().equals(one) ? other : one;
     cluster.replica(target).replays = true;

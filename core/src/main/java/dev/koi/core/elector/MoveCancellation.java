@@ -55,7 +55,8 @@ public record MoveCancellation(GroupName group, NodeId to, NodeId from, boolean 
 
   /** Names what is stopped. */
   public String words(Situation at) {
-    return (interrupts ? "the promotion of %s on %s" : "the move of %s to %s")
+    String planned = to.equals(from) ? "the demotion of %s on %s" : "the move of %s to %s";
+    return (interrupts ? "the promotion of %s on %s" : planned)
         .formatted(group, at.heard().nameOf(from, at.agreed()));
   }
 }

@@ -46,12 +46,12 @@ final class ManualHolds {
 
   /**
    * Whether the master pauses its clients before it stops, as for a move. If that is given up, it
-   * stops without. Another revision may no longer name the poolers that it would have to resume.
+   * stops without. Only after a restart is it certain that a master resumes the same poolers.
    */
   private boolean isPreparedFirst(Holds.Manual hold) {
     GroupName group = hold.group();
     RolloutTurn.Node master = turn.node(hold.node());
-    return !turn.procedure.installsRevision()
+    return turn.procedure instanceof RollingProcedure
         && master != null
         && turn.at.agreed().group(group).isHeldBy(master.id())
         && isHealthy(group, master)

@@ -66,6 +66,10 @@ public final class RequestRouter {
   private final RequestRelay relay;
   private final ReadQueue reads;
   private final Map<Long, Passed> passed = new HashMap<>();
+
+  /** The clients that still await this node's answer. Only their requests are passed on again. */
+  private final List<Here> waiting = new ArrayList<>();
+
   private final Forwarded forwarded = new Forwarded();
   private final Deadlines deadlines = new Deadlines();
   private final Map<Command, RequestHandler> byCommand = new EnumMap<>(Command.class);
@@ -183,6 +187,7 @@ public final class RequestRouter {
   public void hungUp(long connection) {
     passed.values().removeIf(p -> p.connection() == connection);
     deadlines.hungUp(connection);
+    waiting.removeIf(here -> here.connection() == connection);
   }
 
   /**
@@ -267,7 +272,10 @@ public final class RequestRouter {
 
   private void tell(Asker asker, Response response) {
     switch (asker) {
-      case Here here -> reply(here.connection(), response);
+      case Here here -> {
+        waiting.remove(here);
+        reply(here.connection(), response);
+      }
       case There there -> {
         String line = ApiJson.write(response);
         forwarded.answered(there.question(), line, latest);
@@ -285,6 +293,9 @@ public final class RequestRouter {
   }
 
   private Reply plainReplyTo(Asker asker, Request request) {
+    if (asker instanceof Here here) {
+      waiting.add(here);
+    }
     return new Reply() {
       @Override
       public void with(Response response) {
@@ -294,6 +305,7 @@ public final class RequestRouter {
       @Override
       public void again() {
         switch (asker) {
+          case Here here when !waiting.remove(here) -> {}
           case Here here -> {
             String line = ApiJson.write(request);
             passed.put(

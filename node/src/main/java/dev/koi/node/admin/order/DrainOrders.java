@@ -43,11 +43,6 @@ final class DrainOrders implements OrderType {
   }
 
   @Override
-  public boolean mayBeRepeated(Request request) {
-    return true;
-  }
-
-  @Override
   public boolean replaces(Plan.Accepted later, Plan.Accepted earlier) {
     return !Collections.disjoint(later.nodes(), earlier.nodes());
   }

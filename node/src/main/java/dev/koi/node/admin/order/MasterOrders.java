@@ -126,7 +126,7 @@ final class MasterOrders implements OrderType {
     if (peer.id().equals(state.target())
         && !state.manual()
         && !state.acceptsLoss()
-        && !request.force()
+        && (!request.force() || state.recall() != null || state.holder() == null)
         && !request.acceptDataLoss()
         && ReplicaOrders.blocked(group, at) == null) {
       return new Plan.Accepted(group, Set.of(), List.of(), moved);

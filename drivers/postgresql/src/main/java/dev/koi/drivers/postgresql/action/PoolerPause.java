@@ -152,6 +152,7 @@ public record PoolerPause(Instance pg) {
     try (PoolerConsole console = new PoolerConsole(pg, pooler, false)) {
       boolean redirected = pooler.managed() && console.directHere();
       cause = console.hasPausingSession() ? "the session that paused it is still open" : "";
+      PoolerConsole.noteReached(pg, pooler);
       own.forEach(pause -> console.resume(pause.database()));
       if (redirected) {
         console.leaveFormerMaster(); // A paused pooler would refuse it.

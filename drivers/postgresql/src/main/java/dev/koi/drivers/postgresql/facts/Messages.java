@@ -128,7 +128,7 @@ public final class Messages {
   /** Whether a connection has failed without any answer, as it does during a network fault. */
   public static boolean isSilence(String errors) {
     return Text.containsAny(
-        errors, "timed out", "timeout expired", "No route to", "is unreachable");
+        errors, "timed out", "No route to", "is unreachable", "Temporary failure in name");
   }
 
   /** Whether the server has answered with an error, at the login or later. */

@@ -232,7 +232,7 @@ public final class PoolerConsole implements AutoCloseable {
     }
   }
 
-  /** Whether the last failure may be the network's, since the pooler has refused nothing. */
+  /** Whether the last failure may be a short one of the network, since nothing was refused. */
   public boolean wasSilent() {
     return silent;
   }
@@ -285,7 +285,7 @@ public final class PoolerConsole implements AutoCloseable {
     if (!result.ok()) {
       // A dialogue keeps no error output, so another login finds the cause.
       Command.Result login = result.timedOut() ? result : psql().within(SECONDS).run();
-      silent = login.ok() || login.timedOut() || Messages.isSilence(login.errors());
+      silent = login.ok() || Messages.isSilence(login.errors());
       throw new Failure(login.ok() ? "it has closed the connection" : Psql.cause(login));
     }
     List<String> lines = Text.lines(result.out());
