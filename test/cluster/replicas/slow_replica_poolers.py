@@ -74,7 +74,7 @@ class PoolersTest(ReplicaCase):
         self.assertEqual(code, done.returncode, done.stdout)
         return done.stdout
 
-    def test_20_moves_a_drain_a_restart_and_a_drill_cause_no_error(self):
+    def test_20_moves_a_drain_restarts_and_a_drill_cause_no_error(self):
         self.connect(OWN).query("CREATE TABLE orders (client int)")
         benches = [Pgbench(f"host={host} {LOGIN}", self.client, 25, 25, TRANSACTION) for host in (NODES, OWN)]
         for bench in benches:
@@ -96,8 +96,9 @@ class PoolersTest(ReplicaCase):
         self.koi("drain", master)  # A drained standby acknowledges nothing, which `work` would await.
         work("undrain", master)
         work("restart", "postgresql", "--yes")
+        work("restart", "postgresql", "--in-place", "--yes")
         work("drill", "default", "--yes")
-        self.assertEqual(before + 25, self.promotions())
+        self.assertEqual(before + 26, self.promotions())
 
         report = application.communicate("\n", timeout=60)[0]
         print("JDBC:", report, "pgbench:", [bench.commits.total() for bench in benches])
@@ -132,6 +133,11 @@ class PoolersTest(ReplicaCase):
         self.await_served(*hosts)
         for client in clients:
             self.assertEqual([["f"]], client.query("SELECT pg_is_in_recovery()"))
+
+    def test_a_hand_back_leaves_no_pooler_paused(self):
+        console = self.connect(OWN, f"dbname=pgbouncer user=koi password='{CONSOLE_PASSWORD}'")
+        self.koi("service", "hand-back", "postgresql", "--yes")
+        self.assertIn(["paused", "no"], console.query("SHOW STATE"))
 
     def test_the_password_is_replaced_as_the_manual_says(self) -> None:
         def admitting(password: str) -> int:
