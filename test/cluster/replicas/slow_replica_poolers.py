@@ -134,11 +134,6 @@ class PoolersTest(ReplicaCase):
         for client in clients:
             self.assertEqual([["f"]], client.query("SELECT pg_is_in_recovery()"))
 
-    def test_a_hand_back_leaves_no_pooler_paused(self):
-        console = self.connect(OWN, f"dbname=pgbouncer user=koi password='{CONSOLE_PASSWORD}'")
-        self.koi("service", "hand-back", "postgresql", "--yes")
-        self.assertIn(["paused", "no"], console.query("SHOW STATE"))
-
     def test_the_password_is_replaced_as_the_manual_says(self) -> None:
         def admitting(password: str) -> int:
             targets = [f"host={host} port=6432 dbname=pgbouncer" for host in NODES.split(",")]

@@ -491,7 +491,8 @@ final class RolloutCluster {
       }
       case RolloutAction.Steer(Change.Steered change) -> {
         String to = change.target() == null ? "elect" : "move to " + Cast.letter(change.target());
-        say(change.group() + ": " + (change.manual() ? "manual mode" : to));
+        String manual = change.target() == null ? "manual mode" : "manual mode, once prepared";
+        say(change.group() + ": " + (change.manual() ? manual : to));
         commit(change);
       }
       case RolloutAction.Hold(Holds next) -> {
