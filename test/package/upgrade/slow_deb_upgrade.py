@@ -166,7 +166,7 @@ class DatabaseCase(UpgradeCase):
         services = json.loads(node.run("koi service list -o json"))["services"]
         return next(service["scripts"] for service in services if service["name"] == self.service)
 
-    def upgrade(self, node, nodes):
+    def upgrade(self, node, nodes, has_driver=True):
         """No script but the checks runs, and the loop ends whichever node is asked."""
         services = f"cat /var/log/trace; {self.server_pid}"
         running, daemon = node.run(services), node.run(MAIN_PID)
@@ -176,7 +176,8 @@ class DatabaseCase(UpgradeCase):
         for asked in nodes:
             asked.run(RELEASED_LOOP)
         driver = 'pgrep -f "pinned/$(ls /usr/lib/koi/lib)/drivers/"'
-        eventually(lambda: node.attempt(driver).returncode == 0, "the checks use the new driver")
+        if has_driver:
+            eventually(lambda: node.attempt(driver).returncode == 0, "the checks use the new driver")
         self.assertEqual(running, node.run(services))
         return said
 
@@ -355,7 +356,7 @@ class LocalServicesUpgradeTest(PostgresqlCase):
         writer = self.start_writing(master, standby)
 
         for node in (edited, standby, master):
-            said = self.upgrade(node, nodes)
+            said = self.upgrade(node, nodes, has_driver=node is not edited)  # It keeps its shell scripts.
             self.assertEqual(before, self.master(node))
             self.assertEqual("edited" if node is edited else "current", self.scripts(node), said)
             writer.await_more()
