@@ -118,7 +118,8 @@ class UnitsTest(EngineCase):
         self.await_status("DEGRADED", "restart policy is always", "docker update --restart=no stray")
         changed = "time { auto_recover_time 5s }\n" + definition("shop", "leftover docker/shop  priority 50")
         self.assertIn("Docker would start the container stray", self.site.apply(changed, refused=True))
-        standby.run("docker start stray")
+        # A start fails if koi kills the container before Docker has finished.
+        eventually(lambda: standby.attempt("docker start stray").returncode == 0, "the container starts")
         running = "docker ps --format '{{.Names}}'"
         eventually(lambda: standby.run(running) == "other\n", "koi stops the container on the standby")
         standby.run("docker update --restart=no stray")
