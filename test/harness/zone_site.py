@@ -1,5 +1,6 @@
 """A database in zones, each of which is a routed subnet, as on docs/start/zones.md."""
 
+import contextlib
 from collections.abc import Mapping, Sequence
 from typing import Any
 
@@ -44,8 +45,13 @@ class PostgresqlZones(ZoneSite, PostgresqlSite):
         return f"host={hosts} target_session_attrs=read-write {self.login}"
 
     def connect(self, timeout: float = 60) -> pgclient.Connection:
-        running = [machine.name for machine in self.running() if machine.name in self.data_nodes]
-        return pgclient.Connection(self.target(running), timeout, self.subnets.network.machine("client"))
+        """Tries each node by itself: libpq's list ends at a standby that has yet to replay the database."""
+        *others, last = [machine.name for machine in self.running() if machine.name in self.data_nodes]
+        client = self.subnets.network.machine("client")
+        for name in others:
+            with contextlib.suppress(pgclient.DatabaseError):
+                return pgclient.Connection(self.target([name]), timeout, client)
+        return pgclient.Connection(self.target([last]), timeout, client)
 
     def writer_to(self, nodes: Sequence[str], place: str = "client", **options: Any) -> pgclient.Writer:
         targets = [self.target([name]) for name in nodes]
