@@ -7,8 +7,6 @@ import dev.koi.drivers.mariadb.facts.Row;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.Marker;
-import java.util.HashMap;
-import java.util.Map;
 
 /**
  * Reports a server of either role that turns clients away at max_connections. Its counters also
@@ -47,20 +45,18 @@ final class RefusalCheck {
     }
   }
 
+  /**
+   * With WHERE instead of LIKE, the server would also count the grants. That waits behind a change
+   * of an account, which may itself wait for a standby.
+   */
   private static ConnectionCounts read(Connection session) {
-    Map<String, Long> values = new HashMap<>();
-    for (Row row :
-        session.query(
-            "SHOW GLOBAL STATUS WHERE Variable_name IN ('Threads_connected', 'Aborted_connects',"
-                + " 'Max_used_connections', 'Connection_errors_max_connections')")) {
-      values.put(row.text("Variable_name"), row.number("Value"));
-    }
+    Row values = Row.ofPairs(session.query("SHOW GLOBAL STATUS LIKE '%connect%'"));
     return new ConnectionCounts(
         session.row("SELECT @@max_connections AS most").number("most"),
-        values.getOrDefault("Threads_connected", 0L),
-        values.getOrDefault("Max_used_connections", 0L),
-        values.getOrDefault("Aborted_connects", 0L),
-        values.getOrDefault("Connection_errors_max_connections", 0L));
+        values.number("Threads_connected"),
+        values.number("Max_used_connections"),
+        values.number("Aborted_connects"),
+        values.number("Connection_errors_max_connections"));
   }
 
   static Finding finding(String text) {
