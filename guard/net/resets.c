@@ -76,10 +76,18 @@ static void begin_pass(uint64_t time) {
 /* The socket is not kept, because a raw socket gets a copy of all that arrives for its address. */
 struct sender { const struct address *source; int file; };
 
+/* A client on this node can keep its cached IPv6 route, and then answers the tickle to the former master.
+   A kernel that cannot abort sockets leaves it to the tickles. */
+static void abort_own_client(const struct addresses *held, const struct connection *served) {
+  if (find_address(held, &served->peer, false) == NULL) return;
+  abort_socket(&(struct connection){served->peer, served->local, served->peer_port, served->local_port});
+}
+
 /* A client that cannot be reached is no failure of this node. EPERM comes from its own firewall. */
 static bool send_reset(struct sender *sender, const struct addresses *held, const struct reset *reset) {
   const struct address *source = find_address(held, &reset->connection.local, true);
   if (source == NULL || has_open_socket(&reset->connection, source->link)) return true;
+  if (reset->round > 0) abort_own_client(held, &reset->connection);
   if (source != sender->source || sender->file < 0) {
     if (sender->file >= 0) close(sender->file);
     *sender = (struct sender){source, open_tickle_socket(&source->ip)};

@@ -116,12 +116,14 @@ class ConnectionsTest(unittest.TestCase):
 
     def test_clients_of_both_families_get_a_reset_also_on_the_new_master_or_half_closed(self):
         self.open_all_kinds()
+        remote = list(self.connections.clients)
         self.open_all_kinds(client="new")
         self.connections.clients[0].shutdown(socket.SHUT_WR)
         self.reset(self.fail_over())
         self.assertEqual(0, self.connections.waiting(PATIENCE))
         for each in self.connections.clients:
-            self.assertRaises(ConnectionResetError, each.recv, 1)
+            aborted = () if each in remote else (ConnectionAbortedError,)
+            self.assertRaises((ConnectionResetError, *aborted), each.recv, 1)
 
     def test_a_limit_on_challenge_acks_is_no_obstacle_and_the_rate_is_bounded(self):
         self.on("client", "sysctl net.ipv4.tcp_challenge_ack_limit=1")
