@@ -14,9 +14,11 @@ class AddressCase(LifecycleCase):
         self.site.network.readdress(name, "lan", f"10.9.0.{number}/24", f"10.9.0.2{number}/24")
         self.site[name].start()
 
+    def peers_file(self, name: str) -> str:
+        return (self.site[name].folder / "etc/koi.conf.peers").read_text()
+
     def old_addresses(self) -> list[str]:
-        files = "".join((self.site[name].folder / "etc/koi.conf.peers").read_text() for name in self.names)
-        return re.findall(r"(?m)^address 10\.9\.0\.\d:.*", files)
+        return re.findall(r"(?m)^address 10\.9\.0\.\d:.*", "".join(map(self.peers_file, self.names)))
 
 
 class ByTheManual(AddressCase):
@@ -34,11 +36,16 @@ class ByTheManual(AddressCase):
 
 
 class WithoutAnEdit(AddressCase):
+    def await_recorded(self, name: str, address: str) -> None:
+        self.eventually(lambda: f"address {address}:" in self.peers_file(name), f"{name} has {address}")
+
     def test_the_voters_find_each_other(self) -> None:
         self.three()
-        for name in self.names:
+        for number, name in enumerate(self.names, 1):
             self.reboot_at_new_address(name)
             self.eventually(self.site.settled, f"all are well after {name} has moved")
+            if name != "c":  # it moves last, and records what it hears only once a second
+                self.await_recorded("c", f"10.9.0.2{number}")
         self.eventually(lambda: not self.old_addresses(), "the peers files have no old address")
 
 
