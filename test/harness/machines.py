@@ -31,6 +31,9 @@ AT_REST = {"Master", "Slave", "Elector"}
 
 LATE_GUARDS = re.compile(r"guards.* late\b")
 
+# For a test that makes the services of the group fail again and again.
+KEEPS_FAILING = ("default has failed ",)
+
 TWO_ELECTORS = ("Both voters are needed", "Both electors are needed")
 
 

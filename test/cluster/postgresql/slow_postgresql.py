@@ -8,7 +8,7 @@ import subprocess
 import sys
 import time
 
-from harness.machines import demo
+from harness.machines import KEEPS_FAILING, demo
 from harness.pgclient import server_programs
 from harness.postgresql_site import APPLICATION, PATIENCE
 from postgresql_case import PostgresqlCase
@@ -22,6 +22,7 @@ FAULTS = int(os.environ.get("KOI_TEST_FAULTS", "30"))
 class MixedFaultsTest(PostgresqlCase):
     def test_no_acknowledged_row_is_lost_and_every_node_returns(self):
         site, self.random = self.site, random.Random(int(os.environ.get("KOI_TEST_SEED", "1")))
+        site.known_problems = KEEPS_FAILING
         master = self.begin(NORMAL)
         with self.pgbench("--initialize") as pgbench:
             self.assertEqual(0, pgbench.wait())
