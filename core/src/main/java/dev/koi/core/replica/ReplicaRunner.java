@@ -400,7 +400,10 @@ public final class ReplicaRunner {
       if (sync != null && isDue(syncs, now)) {
         return master.syncTask(sync, c.clusterMembers());
       }
-      boolean awaited = master.isPositionAwaited() && !failures.containsKey(ReplicaAction.POSITION);
+      boolean awaited =
+          master.isPositionAwaited()
+              && !failures.containsKey(ReplicaAction.POSITION)
+              && !data.record().isWipedAt(data.position());
       return awaited || isDue(monitors, now) ? new ReplicaTask.Monitor() : null;
     }
     Epoch vacancy = vacancyToAnswer(c, now);
@@ -613,7 +616,8 @@ public final class ReplicaRunner {
   private void monitored(ReplicaConditions c, @Nullable Position position, Moment now) {
     Position before = data.position();
     data.read(position, false, now);
-    if (position != null && master != null) {
+    // SAFETY D3: every standby reaches the position of a master that has lost its data.
+    if (position != null && master != null && !data.record().isWipedAt(position)) {
       outputs.addAll(master.monitored(monitoredUnder, position));
     }
     if (position != null

@@ -291,6 +291,24 @@ class ReplicaRunnerTest extends ReplicaFixture {
   }
 
   @Test
+  void aMasterThatHasLostDataConfirmsNoAssignmentAndAnswersNoStandby() {
+    promote();
+    granted(2, A, 100, 2);
+    exit(0);
+    runner.requested(B.id(), new Message.PositionRequest(GroupName.DEFAULT, held, 7));
+
+    exit(0, "0");
+
+    assertThat(report().applied()).isNull();
+    assertThat(outputs).noneMatch(ReplicaOutput.Send.class::isInstance);
+    assertThat(running).as("the next call waits").isNull();
+
+    awaitWake();
+    exit(0, "140");
+    assertThat(report().applied()).isEqualTo(new ReplicaReport.Applied(2, Position.of(140)));
+  }
+
+  @Test
   void theMasterRepliesWithAPositionThatWasReadAfterTheRequest() {
     promote();
     awaitWake();
