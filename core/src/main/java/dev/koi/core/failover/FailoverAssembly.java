@@ -263,7 +263,9 @@ public final class FailoverAssembly {
     EventDetail ordered = order == null ? EventDetail.NONE : order.happening().detail();
     String why =
         cause.sentence(from)
-            + (cause == Cause.SERVICE_FAILED && fault != null ? ": " + textOf(fault) : "")
+            + (cause == Cause.SERVICE_FAILED && fault != null
+                ? ": " + textOf(fault).replaceFirst("\\.$", "")
+                : "")
             + (cause == Cause.RANKING_CHECK ? failingChecks() : "")
             + (order == null ? "" : " (koi " + ordered.code() + ")")
             + (ending.coded(Cause.LEASE_LOST.word()).first() != null && cause == Cause.NODE_LOST

@@ -24,6 +24,7 @@ import java.util.stream.Collectors;
  *
  * <pre>
  *   MS TELLER WHAT [EPOCH] [NODE] [code=C] [silence=MS] [took=MS] [ran=SERVICE/ACTION,AGO,TOOK]
+ *       [end=TEXT]
  *   MS order WORDS...
  * </pre>
  */
@@ -88,7 +89,7 @@ final class EventScript {
         what,
         new Happening.Subject(group, null, epoch, about),
         keys.containsKey("took") ? millis(keys.get("took")) : null,
-        "<" + what + (about == null ? "" : " " + about) + ">",
+        "<" + what + (about == null ? "" : " " + about) + ">" + keys.getOrDefault("end", ""),
         detail);
   }
 

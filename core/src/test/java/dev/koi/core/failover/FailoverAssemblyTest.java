@@ -249,6 +249,13 @@ class FailoverAssemblyTest {
   }
 
   @Test
+  void aQuotedSentenceEndsWithOneFullStop() {
+    String lines = "10000 a script-failed end=.\n10050 a demoting 1 code=service-failed\n";
+    assertThat(failover(lines + "10900 c lapsed 1 a\n" + B_TAKES_OVER).why())
+        .isEqualTo("A service failed on a: <script-failed>.");
+  }
+
+  @Test
   void aFailureLongBeforeOrBeforeThePromotionIsNotBlamed() {
     String demoting = "10000 a demoting 1 code=service-failed\n";
     assertThat(failover("4000 a script-failed\n" + demoting).why())
