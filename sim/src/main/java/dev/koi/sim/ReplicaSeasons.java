@@ -282,6 +282,9 @@ final class ReplicaSeasons implements Play {
     }
     SimNode leader = stage.leader();
     Inspection inspection = leader == null ? null : leader.inspect();
+    if (inspection != null && hearsOfLostData(inspection)) {
+      return "a replica has not yet reported that it has its data again";
+    }
     ReplicaSet set =
         inspection == null ? null : inspection.agreed().group(GroupName.DEFAULT).replicas();
     boolean whole =
@@ -291,5 +294,11 @@ final class ReplicaSeasons implements Play {
                 ? set.members().size() == data.replicas().size()
                 : zones.isSettled(master, set));
     return whole ? null : "the replica set is not whole";
+  }
+
+  private static boolean hearsOfLostData(Inspection leader) {
+    return leader.heard().reporting(GroupName.DEFAULT).stream()
+        .map(peer -> peer.group(GroupName.DEFAULT))
+        .anyMatch(group -> group != null && group.replica() != null && group.replica().wiped());
   }
 }

@@ -2,6 +2,7 @@ package dev.koi.node.daemon;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.HighWater;
+import dev.koi.core.heard.Heard;
 import dev.koi.core.message.Card;
 import dev.koi.core.message.Claim;
 import dev.koi.core.name.Epoch;
@@ -19,11 +20,16 @@ import java.util.Map;
  * @param evaluations how often the worker of any group was evaluated
  */
 public record Inspection(
-    Card card, Claim claim, Agreed agreed, Map<GroupName, Epoch> answered, long evaluations) {
+    Card card,
+    Claim claim,
+    Agreed agreed,
+    Heard heard,
+    Map<GroupName, Epoch> answered,
+    long evaluations) {
 
   /** Of a program without workers. */
   public Inspection(Card card, Claim claim, Agreed agreed, Map<GroupName, Epoch> answered) {
-    this(card, claim, agreed, answered, 0);
+    this(card, claim, agreed, Heard.NOBODY, answered, 0);
   }
 
   public Inspection {
@@ -33,7 +39,7 @@ public record Inspection(
   static Inspection of(Self self, ClusterState state, GroupSupervisor runner, Moment now) {
     Agreed agreed = state.agreed();
     return new Inspection(
-        self.card(HighWater.of(agreed), now), state.claim(now), agreed, runner.answered(),
-        runner.evaluations());
+        self.card(HighWater.of(agreed), now), state.claim(now), agreed, state.heard(),
+        runner.answered(), runner.evaluations());
   }
 }
