@@ -193,7 +193,7 @@ class ZoneScenarios(StartPage):
         time.sleep(8)  # with `prefer`, writes would have resumed by now
         self.assertEqual(0, self.site.writer.rows_since(since))
         self.restore_power()
-        self.apply(self.definition(), "--yes")
+        self.apply(self.definition(), "--yes", "--accept-less-safety")
 
     def test_a_label_changes_without_a_restart(self):
         def label(zone):

@@ -208,7 +208,8 @@ class QuickStartTest(unittest.TestCase):
             eventually(lambda line=line: node.attempt(line).returncode == 0, f"{line} on {node.name}")
 
     def test_nginx_survives_the_loss_of_the_master_an_upgrade_and_the_removal(self):
-        Walkthrough("start/web-server.md", {node.name: node for node in self.nodes}).until("## 5.")
+        machines = {node.name: node for node in self.nodes}
+        Walkthrough("start/web-server.md", machines, package=DEB).until("## 5.")
         status, request = "koi status", f"curl --fail --max-time 2 http://{VIP}/"
         for node in self.nodes:
             self.await_success(node, status, request)

@@ -46,9 +46,13 @@ def parse_step(block):
 
 
 class Walkthrough:
-    """`machines` has a Container for each host name. `edit` changes the page's text before it is followed."""
+    """`machines` has a Container for each host name. `edit` changes the page's text before it is followed.
 
-    def __init__(self, page, machines, edit=lambda text: text):
+    `package` is the .deb that the machines hold, if that is not this checkout's.
+    """
+
+    def __init__(self, page, machines, edit=lambda text: text, package=None):
+        self.package = package
         self.file, self.machines, self.tokens = ROOT / "docs" / page, machines, []
         self.rest = edit(self.file.read_text(encoding="utf-8"))
 
@@ -85,14 +89,14 @@ class Walkthrough:
         assert build == "bin/package", build  # deb() runs it once for all tests
         with tempfile.TemporaryDirectory() as tree:
             Path(tree, "build").mkdir()
-            Path(tree, "build/dist").symlink_to(deb().parent)
+            Path(tree, "build/dist").symlink_to((self.package or deb()).parent)
             for name, machine in self.machines.items():
                 Path(tree, f"root@{name}:").symlink_to(machine.home)
             run("sh", "-ec", 'scp() { cmp "$1" "$2/${1##*/}"; }; ' + copy, cwd=tree)
 
     def run(self, host, command, sample):
         line = command.replace("TOKEN", self.tokens.pop(0)) if "TOKEN" in command else command
-        end = time.monotonic() + (120 if QUESTION.match(command) else 0)
+        end = time.monotonic() + 120
         while True:
             done = self.machines[host].attempt(line)
             succeeded = done.returncode == 0 or (done.returncode == 4 and command in REPORTS)
@@ -100,5 +104,6 @@ class Walkthrough:
                 self.tokens += dict.fromkeys(re.findall(r"koi1-[\w-]+", done.stdout))
                 return done.stdout
             fault = "differs from the page" if succeeded else f"ended with {done.returncode}"
-            assert time.monotonic() < end, f"{self.file.name}: `{command}` on {host} {fault}:\n{done.stdout}"
+            repeats = (QUESTION.match(command) or "try again in" in done.stdout) and time.monotonic() < end
+            assert repeats, f"{self.file.name}: `{command}` on {host} {fault}:\n{done.stdout}"
             time.sleep(1)

@@ -228,7 +228,8 @@ class PostgresqlTest(PostgresqlCase):
         self.assertEqual(["a"], re.findall(r"pgbouncer on (\w) would interrupt", plan))
         log = a.run("koi logs pgbouncer --node c -n 1000")
         self.assertIn("process up", log)
-        self.assertLessEqual(log.count("unexpected eof"), log.count("PAUSE"), log)
+        outside_moves = re.sub(r"(?s)PAUSE command.*?RESUME command", "", log)  # these end a running check
+        self.assertNotIn("unexpected eof", outside_moves)
         a.run("systemctl is-active client && systemctl stop client")  # Any error would have ended it.
         self.await_first_backup()
         page.until("## 7.")

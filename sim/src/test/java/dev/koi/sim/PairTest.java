@@ -146,7 +146,7 @@ class PairTest {
     PairCluster pair = new PairCluster(Tiebreak.MANUAL);
     var answer = pair.confirmDead(pair.master(), pair.standby());
     assertThat(answer.code()).isNotZero();
-    assertThat(answer.message()).contains("it is not down");
+    assertThat(answer.message()).contains("it is not down", "try again in");
   }
 
   @Test

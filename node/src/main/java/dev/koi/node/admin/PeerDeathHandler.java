@@ -111,7 +111,8 @@ public final class PeerDeathHandler implements RequestHandler {
     for (Peer node : cluster.heard().called(peer)) {
       Duration ago = facts.now().waitedSince(node.heardAt());
       if (ago.compareTo(wait) <= 0) {
-        return "%s was heard %s ago: it is not down".formatted(peer, English.millis(ago));
+        return "%s was heard %s ago: it is not down. If it has failed since, try again in %s"
+            .formatted(peer, English.millis(ago), English.millis(wait.minus(ago)));
       }
       for (Peer other : cluster.heard().fresh(facts.now(), cluster.self().patience())) {
         if (other.heartbeat().hears().contains(node.id())) {
