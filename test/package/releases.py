@@ -26,7 +26,7 @@ Release: 1
 Summary: base
 License: none
 Provides: system-release = 9, glibc = 2.34, /bin/sh, bash, coreutils, diffutils, findutils, gawk, grep, sed
-Provides: util-linux, libz.so.1()(64bit), libstdc++.so.6()(64bit), libgcc_s.so.1()(64bit)
+Provides: openssl, util-linux, libz.so.1()(64bit), libstdc++.so.6()(64bit), libgcc_s.so.1()(64bit)
 %description
 %files
 """
