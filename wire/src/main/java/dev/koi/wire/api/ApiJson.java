@@ -33,7 +33,7 @@ public final class ApiJson {
   }
 
   private static final Jsonb JSON =
-      Jsonb.builder()
+      build(Jsonb.builder()
           .serializeNulls(true)
           .serializeEmpty(true)
           .failOnNullPrimitives(true)
@@ -45,8 +45,7 @@ public final class ApiJson {
           .add(PathKind.class, new WordAdapter<>(PathKind.values(), PathKind::word))
           .add(NodeState.class, new WordAdapter<>(NodeState.values(), NodeState::word))
           .add(MembersView.Role.class, new WordAdapter<>(MembersView.Role.values(), MembersView.Role::word))
-          .add(ServiceState.class, new WordAdapter<>(ServiceState.values(), ServiceState::word))
-          .build();
+          .add(ServiceState.class, new WordAdapter<>(ServiceState.values(), ServiceState::word)));
 
   private static final JsonType<Request> REQUEST = JSON.type(Request.class);
   private static final JsonType<Response> RESPONSE = JSON.type(Response.class);
@@ -62,6 +61,11 @@ public final class ApiJson {
   private static final JsonType<MembersView> MEMBERS = JSON.type(MembersView.class);
 
   private ApiJson() {}
+
+  /** The library's builders change shared lists without a lock, so all of them end here. */
+  static synchronized Jsonb build(Jsonb.Builder builder) {
+    return builder.build();
+  }
 
   /**
    * The request on this line.

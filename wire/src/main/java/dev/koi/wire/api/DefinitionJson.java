@@ -95,18 +95,18 @@ public final class DefinitionJson {
   private static final int MAX_PLAIN = 8_000;
 
   private static final Jsonb JSON =
-      Jsonb.builder()
-          .serializeEmpty(true)
-          .add(GroupName.class, new TextAdapter<>(GroupName::new, GroupName::text))
-          .add(ServiceName.class, new TextAdapter<>(ServiceName::new, ServiceName::text))
-          .add(NodeName.class, new TextAdapter<>(NodeName::new, NodeName::text))
-          .add(
-              NodeId.class,
-              new TextAdapter<>(text -> new NodeId(UUID.fromString(text)), NodeId::toString))
-          .add(
-              Epoch.class,
-              new TextAdapter<>(text -> new Epoch(Long.parseLong(text)), Epoch::toString))
-          .build();
+      ApiJson.build(
+          Jsonb.builder()
+              .serializeEmpty(true)
+              .add(GroupName.class, new TextAdapter<>(GroupName::new, GroupName::text))
+              .add(ServiceName.class, new TextAdapter<>(ServiceName::new, ServiceName::text))
+              .add(NodeName.class, new TextAdapter<>(NodeName::new, NodeName::text))
+              .add(
+                  NodeId.class,
+                  new TextAdapter<>(text -> new NodeId(UUID.fromString(text)), NodeId::toString))
+              .add(
+                  Epoch.class,
+                  new TextAdapter<>(text -> new Epoch(Long.parseLong(text)), Epoch::toString)));
 
   private DefinitionJson() {}
 
