@@ -30,6 +30,11 @@ final class LocalData {
     return seenWiped || record.mark().isZero() ? null : record.mark();
   }
 
+  /** Whether it had data, and the latest call found none. */
+  boolean isEmptied() {
+    return position != null && position.isZero() && record.isWipedAt(position);
+  }
+
   /** As it shall be on disk. */
   DataRecord record() {
     return record;

@@ -403,7 +403,7 @@ public final class ReplicaRunner {
       boolean awaited =
           master.isPositionAwaited()
               && !failures.containsKey(ReplicaAction.POSITION)
-              && !data.record().isWipedAt(data.position());
+              && !data.isEmptied();
       return awaited || isDue(monitors, now) ? new ReplicaTask.Monitor() : null;
     }
     Epoch vacancy = vacancyToAnswer(c, now);
@@ -616,8 +616,8 @@ public final class ReplicaRunner {
   private void monitored(ReplicaConditions c, @Nullable Position position, Moment now) {
     Position before = data.position();
     data.read(position, false, now);
-    // SAFETY D3: every standby reaches the position of a master that has lost its data.
-    if (position != null && master != null && !data.record().isWipedAt(position)) {
+    // SAFETY D3: every standby reaches the position of a master that has lost all its data.
+    if (position != null && master != null && !data.isEmptied()) {
       outputs.addAll(master.monitored(monitoredUnder, position));
     }
     if (position != null

@@ -214,6 +214,7 @@ public final class SetChanges {
     return limit == null
             || master == null
             || !master.isMasterOf(set.epoch())
+            || (master.wiped() && master.position() != null && master.position().isZero())
             || Objects.equals(limit.master(), master.position())
         ? null
         : set.with(new LagLimit(limit.max(), master.position()));

@@ -291,7 +291,7 @@ class ReplicaRunnerTest extends ReplicaFixture {
   }
 
   @Test
-  void aMasterThatHasLostDataConfirmsNoAssignmentAndAnswersNoStandby() {
+  void aMasterThatHasLostAllDataConfirmsNoAssignmentAndAnswersNoStandby() {
     promote();
     granted(2, A, 100, 2);
     exit(0);
@@ -306,6 +306,17 @@ class ReplicaRunnerTest extends ReplicaFixture {
     awaitWake();
     exit(0, "140");
     assertThat(report().applied()).isEqualTo(new ReplicaReport.Applied(2, Position.of(140)));
+  }
+
+  @Test
+  void aMasterWhosePositionBeginsAnewBelowItsMarkStillConfirmsAnAssignment() {
+    promote();
+    granted(2, A, 100, 2);
+    exit(0);
+
+    exit(0, "7"); // as Redis, when its data comes from a group with higher epochs
+
+    assertThat(report().applied()).isEqualTo(new ReplicaReport.Applied(2, Position.of(7)));
   }
 
   @Test

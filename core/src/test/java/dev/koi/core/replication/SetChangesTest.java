@@ -139,6 +139,18 @@ class SetChangesTest {
   }
 
   @Test
+  void theLagLimitKeepsThePositionOfAMasterThatHasLostAllData() {
+    ReplicaSet set = steady().with(new LagLimit(9, Position.of(90)));
+    var emptied =
+        new ReplicaReport(
+            WITHOUT_SYNC, ReplicaReport.State.MASTER, EPOCH, Position.ZERO, true, null, null);
+
+    assertThat(SetChanges.recorded(set, heard(Map.of(A, emptied)))).isNull();
+    assertThat(SetChanges.recorded(set, heard(Map.of(A, master(1)))))
+        .isEqualTo(set.with(new LagLimit(9, Position.of(100))));
+  }
+
+  @Test
   void standbysAloneProveNothingWhileTheMasterIsUnprotected() {
     var follows = report(ReplicaReport.State.FOLLOWING, null);
     var unprotected =
