@@ -149,7 +149,7 @@ public record DataDirectory(Instance db) {
                 "mariadb-install-db",
                 "--defaults-file=" + file,
                 "--datadir=" + fresh,
-                "--basedir=" + Disk.parent(Disk.parent(db.program())),
+                "--basedir=" + Disk.parent(Disk.parent(Disk.real(db.program()))),
                 "--auth-root-socket-user=" + Processes.user(),
                 "--skip-test-db",
                 "--skip-name-resolve",
