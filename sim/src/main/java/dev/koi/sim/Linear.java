@@ -1,6 +1,7 @@
 package dev.koi.sim;
 
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
 import java.util.Deque;
@@ -107,20 +108,33 @@ public final class Linear {
       if (firstAnswer == Long.MAX_VALUE) {
         return true; // whatever is left was never answered
       }
-      for (int i = here.done().nextClearBit(0); i < history.size(); ) {
-        Operation next = history.get(i);
-        if (next.called() > firstAnswer) {
-          break; // somebody was answered before this was asked, so that one comes first
-        }
-        After after = next.act().on(here.value());
-        Explained there = after == null ? null : here.with(i, after);
-        if (there != null && seen.add(there)) {
+      for (Explained there : successors(here, firstAnswer)) {
+        if (seen.add(there)) {
           open.push(there);
         }
-        i = here.done().nextClearBit(i + 1);
       }
     }
     return false;
+  }
+
+  /** A read that fits changes nothing, so it may as well come first: no other order is tried. */
+  private List<Explained> successors(Explained here, long firstAnswer) {
+    List<Explained> all = new ArrayList<>();
+    BitSet done = here.done();
+    for (int i = done.nextClearBit(0); i < history.size(); i = done.nextClearBit(i + 1)) {
+      Operation next = history.get(i);
+      if (next.called() > firstAnswer) {
+        break; // somebody was answered before this was asked, so that one comes first
+      }
+      After after = next.act().on(here.value());
+      if (after != null && next.act() instanceof Read) {
+        return List.of(here.with(i, after));
+      }
+      if (after != null) {
+        all.add(here.with(i, after));
+      }
+    }
+    return all;
   }
 
   /** Of those that are not done yet. */

@@ -103,6 +103,17 @@ class LinearTest {
         .isFalse();
   }
 
+  @Test
+  void manyReadsAtOnceAreNotTriedInEveryOrder() {
+    List<Operation> history = new ArrayList<>(List.of(at(0, 1, new Wrote("x"))));
+    for (int i = 0; i < 60; i++) {
+      history.add(at(2 + i, 100, new Read("x")));
+    }
+    assertThat(Linear.holds(history)).isTrue();
+    history.add(at(101, 102, new Read(null)));
+    assertThat(Linear.holds(history)).isFalse();
+  }
+
   /** Histories that are right because they were made so; and each with one answer changed to nonsense. */
   @Test
   void whatHappenedInAnOrderIsRightAndAnAnswerFromNowhereIsNot() {
