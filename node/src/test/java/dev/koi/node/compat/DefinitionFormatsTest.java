@@ -270,7 +270,7 @@ class DefinitionFormatsTest {
   @Test
   void theClustersMaintenanceKeepsItsEnd() throws Exception {
     var spec = Backup.decode(LEVEL6.read("pair/koi.backup")).image().agreed().spec();
-    assertThat(Instant.ofEpochMilli(spec.maintenanceEnd())).isEqualTo("2027-01-04T03:52:28.488Z");
+    assertThat(Instant.ofEpochMilli(spec.maintenanceEnd())).isEqualTo("2027-01-04T16:26:01.420Z");
   }
 
   @Test

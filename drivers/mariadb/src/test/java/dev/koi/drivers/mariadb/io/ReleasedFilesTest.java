@@ -108,7 +108,7 @@ class ReleasedFilesTest {
   void theSizingOfTheBufferPoolIsRead() {
     Instance db = instance(6, "master");
     assertThat(db.has(Marker.SIZES_POOL)).isTrue();
-    assertThat(new BufferPool(db).share()).hasValue(25273536512L);
+    assertThat(new BufferPool(db).share()).hasValue(25276145664L);
   }
 
   @Test

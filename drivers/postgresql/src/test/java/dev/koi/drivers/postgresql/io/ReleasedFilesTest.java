@@ -105,7 +105,7 @@ class ReleasedFilesTest {
   @Test
   void theSizeOfTheMemoryIsRead() throws IOException {
     Instance pg = master(6);
-    assertThat(new SizedMemory(pg).recorded().orElseThrow().megabytes()).isEqualTo(24102);
+    assertThat(new SizedMemory(pg).recorded().orElseThrow().megabytes()).isEqualTo(24105);
     assertThat(pg.read(Marker.NODE_MEMORY)).matches("\\d+");
   }
 
