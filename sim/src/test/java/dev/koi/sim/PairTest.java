@@ -142,11 +142,25 @@ class PairTest {
   }
 
   @Test
+  void aConfirmationJustAfterTheLossSaysWhenToTryAgain() {
+    PairCluster pair = new PairCluster(Tiebreak.MANUAL);
+    SimNode master = pair.master();
+    SimNode standby = pair.standby();
+    master.crash();
+    pair.await(
+        "the refusal names a time",
+        () ->
+            String.valueOf(pair.confirmDead(standby, master).message())
+                .contains("If it has failed since, try again in"));
+    assertThat(pair.master()).isNull();
+  }
+
+  @Test
   void aStandbyThatRunsCannotBeConfirmedDead() {
     PairCluster pair = new PairCluster(Tiebreak.MANUAL);
     var answer = pair.confirmDead(pair.master(), pair.standby());
     assertThat(answer.code()).isNotZero();
-    assertThat(answer.message()).contains("it is not down", "try again in");
+    assertThat(answer.message()).contains("it is not down");
   }
 
   @Test
