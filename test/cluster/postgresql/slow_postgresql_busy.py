@@ -30,7 +30,7 @@ class FailoverTest(BusyCase):
             with self.assertRaisesRegex(DatabaseError, "too many clients"):
                 for _ in range(9):
                     sessions.enter_context(Connection(f"host={b.address} port={b.port} user=postgres"))
-            self.assertIn("pg_rewind cannot log in", a.follow(b, code=1))
+            self.assertRegex(a.follow(b, code=1), "pg_rewind cannot log in.* Stop some clients")
             self.assertGreater(a.position(), (0,))
         self.assertNotIn("cloning", a.follow(b))
         self.await_rows(a, "1")

@@ -1,5 +1,8 @@
-"""Logical slots and WAL summaries must not keep a server from starting or from being promoted."""
+"""Features of newer versions: logical slots, WAL summaries and reserved connections."""
 
+from contextlib import ExitStack
+
+from harness.pgclient import Connection, DatabaseError
 from postgresql_scripts import PROGRAMS, BusyCase
 
 
@@ -38,3 +41,17 @@ class WalFeaturesTest(BusyCase):
         self.assertIn("keeps its higher limits", b.promote(2))
         b.sql("INSERT INTO t VALUES (2)")
         self.assertEqual("1 2", b.rows())
+
+    def test_rewind_uses_a_reserved_connection(self) -> None:
+        self.require_17()
+        a, b = self.a, self.b
+        self.form_with("max_connections = 12; reserved_connections = 2", b)
+        self.diverge()
+        b.sql("CREATE ROLE app LOGIN PASSWORD 'x'")
+        with ExitStack() as sessions:
+            with self.assertRaisesRegex(DatabaseError, "slots are reserved"):
+                for _ in range(12):
+                    conninfo = f"host={b.address} port={b.port} user=app password=x dbname=postgres"
+                    sessions.enter_context(Connection(conninfo))
+            self.assertNotIn("cloning", a.follow(b))
+        self.await_rows(a, "1")

@@ -217,7 +217,7 @@ public final class GroupReplicas {
     for (Peer peer : peers) {
       ReplicaReport report = report(peer, name);
       if (set != null && limit != null && report != null && report.isMasterOf(set.epoch())) {
-        limit = limit.atLeast(report.position());
+        limit = report.isEmptied() ? limit : limit.atLeast(report.position());
       }
       // Its final answer raises a known position, also if it has lost data or fallen silent since.
       ReplicaReport.FinalAnswer answer = report == null ? null : report.answer();

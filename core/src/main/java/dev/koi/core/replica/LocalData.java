@@ -2,6 +2,7 @@ package dev.koi.core.replica;
 
 import dev.koi.core.replication.DataRecord;
 import dev.koi.core.replication.Position;
+import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -32,7 +33,7 @@ final class LocalData {
 
   /** Whether it had data, and the latest call found none. */
   boolean isEmptied() {
-    return position != null && position.isZero() && record.isWipedAt(position);
+    return ReplicaReport.isEmptied(record.isWipedAt(position), position);
   }
 
   /** As it shall be on disk. */

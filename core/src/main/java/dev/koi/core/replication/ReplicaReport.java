@@ -111,6 +111,16 @@ public record ReplicaReport(
     return state == State.MASTER && lineage.equals(epoch);
   }
 
+  /** Whether it has lost all its data. Every standby reaches its position then (SAFETY D3). */
+  public boolean isEmptied() {
+    return isEmptied(wiped, position);
+  }
+
+  /** The same for a replica whose report is not made yet. */
+  public static boolean isEmptied(boolean wiped, @Nullable Position position) {
+    return wiped && position != null && position.isZero();
+  }
+
   /**
    * Says only whether there is a monitored position: its value changes all the time. No election
    * reads lag or facts.

@@ -182,10 +182,10 @@ public final class SetChanges {
     LagLimit limit = set.lagLimit();
     if (!Objects.equals(policy.maxLag(), limit == null ? null : Long.valueOf(limit.max()))) {
       // SAFETY D7: a limit begins before the master stops waiting, and ends before it waits again.
+      Position earlier = limit == null ? null : limit.master();
+      Position known = master.isEmptied() ? earlier : master.position();
       return new Step(
-          set.with(
-              policy.maxLag() == null ? null : new LagLimit(policy.maxLag(), master.position())),
-          false);
+          set.with(policy.maxLag() == null ? null : new LagLimit(policy.maxLag(), known)), false);
     }
     SyncAssignment sync = set.sync();
     SortedSet<Replica> standbys = wantedStandbys(set, heard, overdue, relieved, policy);
@@ -214,7 +214,7 @@ public final class SetChanges {
     return limit == null
             || master == null
             || !master.isMasterOf(set.epoch())
-            || (master.wiped() && master.position() != null && master.position().isZero())
+            || master.isEmptied()
             || Objects.equals(limit.master(), master.position())
         ? null
         : set.with(new LagLimit(limit.max(), master.position()));

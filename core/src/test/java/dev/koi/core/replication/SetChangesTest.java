@@ -151,6 +151,18 @@ class SetChangesTest {
   }
 
   @Test
+  void aChangedLagLimitTakesNoPositionFromAMasterThatHasLostAllData() {
+    var policy = new ReplicationPolicy(0, false, false, true, 5L);
+    var emptied =
+        new ReplicaReport(
+            policy, ReplicaReport.State.MASTER, EPOCH, Position.ZERO, true, null, null);
+
+    assertThat(next(steady(), Map.of(A, emptied)).lagLimit()).isEqualTo(new LagLimit(5, null));
+    assertThat(next(steady().with(new LagLimit(9, Position.of(90))), Map.of(A, emptied)).lagLimit())
+        .isEqualTo(new LagLimit(5, Position.of(90)));
+  }
+
+  @Test
   void standbysAloneProveNothingWhileTheMasterIsUnprotected() {
     var follows = report(ReplicaReport.State.FOLLOWING, null);
     var unprotected =

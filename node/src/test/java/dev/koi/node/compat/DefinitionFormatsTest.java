@@ -33,6 +33,7 @@ import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Upgrade;
 import dev.koi.core.runner.GroupSnapshot;
+import dev.koi.core.runner.ServiceSnapshot;
 import dev.koi.core.store.Key;
 import dev.koi.core.store.Store;
 import dev.koi.core.tls.CertifiedService;
@@ -305,6 +306,11 @@ class DefinitionFormatsTest {
     assertThat(state.groups())
         .flatMap(GroupSnapshot::outsideBaseTree)
         .containsExactly(new ServiceName("pgbouncer"));
+    assertThat(state.groups())
+        .flatMap(GroupSnapshot::services)
+        .filteredOn(ServiceSnapshot::freezable)
+        .extracting(service -> service.name().text())
+        .containsExactly("postgresql");
     assertThat(HandoverCodec.encode(state)).isEqualTo(frozen);
   }
 

@@ -112,11 +112,14 @@ public final class Rewinder {
 
   private Failure noLogin(String errors) {
     return new Failure(
-        "pg_rewind cannot log in to %s: %s. koi tries again, and clones after %d minutes."
+        "pg_rewind cannot log in to %s: %s. koi tries again, and clones after %d minutes.%s"
             .formatted(
                 master.name(),
                 errors.isEmpty() ? "no answer" : Messages.connectionCause(errors),
-                LOGIN_PATIENCE.toMinutes()));
+                LOGIN_PATIENCE.toMinutes(),
+                Messages.isOutOfConnections(errors)
+                    ? " Stop some clients of " + master.name() + " until the rewind has ended."
+                    : ""));
   }
 
   /**
