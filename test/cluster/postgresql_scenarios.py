@@ -331,7 +331,8 @@ SCENARIOS = [
                   refused 'is running' pg_createsubscriber -D "$PGDATA" -P dbname=postgres
                 rm -r new"""
             ),
-            local(shell("pg_ctl stop"), wait=3),
+            # koi may kill a master that is still shutting down, which leaves the file.
+            local(shell('pid=$(head -1 "$PGDATA/postmaster.pid"); pg_ctl stop || ! kill -0 $pid'), wait=3),
             local(stopped("pg_checksums --disable -N || pg_checksums --enable -N"), wait=0),
             local(
                 stopped('pg_resetwal -f "$PGDATA"'),

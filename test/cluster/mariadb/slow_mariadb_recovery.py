@@ -1,8 +1,10 @@
 """Interrupted and obstructed servers, without a daemon."""
 
 import contextlib
+import fcntl
 import signal
 import subprocess
+from concurrent.futures import ThreadPoolExecutor
 
 from mariadb_scripts import PATIENCE, SERVER, ScriptsCase
 
@@ -94,6 +96,25 @@ class RecoveryTest(ScriptsCase):
         sessions = self.use_up_connections(self.a, 10)
         self.a.sync()
         self.assertEqual([], sessions[-1].answer())
+
+    def test_commits_are_released_although_a_check_has_the_lock(self):
+        a = self.a
+        self.form()
+        a.sync(KOI_SYNC_REPLICAS=1)
+        waiting = self.enterContext(a.client())
+        waiting.send("CREATE DATABASE late")
+
+        def waits():
+            return "semi-sync ACK" in a.sql("SHOW PROCESSLIST")
+
+        demo.await_that(waits, PATIENCE, "it waits", 0.1)
+        with ThreadPoolExecutor() as pool, open(a.state / "assignment.lock", "a") as lock:
+            fcntl.lockf(lock, fcntl.LOCK_EX)
+            sync = pool.submit(a.sync)
+            demo.await_that(lambda: not waits(), 30, "the commit is released", 0.1)
+            self.assertFalse(sync.done())
+        sync.result()
+        self.assertEqual([], waiting.answer())
 
     def test_standby_returns_although_a_waiting_commit_has_locked_the_accounts(self):
         a, b = self.a, self.b

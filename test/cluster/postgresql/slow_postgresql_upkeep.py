@@ -3,7 +3,7 @@
 import os
 import signal
 
-from postgresql_scripts import PROGRAMS, BusyCase
+from postgresql_scripts import PATIENCE, PROGRAMS, BusyCase
 
 from harness.machines import demo
 
@@ -147,7 +147,8 @@ class UpkeepTest(BusyCase):
         self.form_with("")
         for kind in ("integer", "bigint", "numeric", "oid"):
             a.sql(f"CREATE CAST ({kind} AS text) WITH INOUT AS IMPLICIT")
-        self.assertNotIn("KOI_PROBLEM", a.status(a))
+        self.assertNotIn("KOI_PROBLEM", a.status(a, KOI_FEATURE_LEVEL=6))
+        demo.await_that((a.data / "koi_serving").exists, PATIENCE, "the rules for clients are recorded")
         a.sql("CREATE FUNCTION pg_catalog.pg_conf_load_time(int = 0) RETURNS int RETURN 1")
         a.run("sh", "-c", 'echo -60000 >"$PGDATA.koi/silent.since"')
         self.assertRegex(a.status(a), "KOI_PROBLEM .CHECK_IMPOSSIBLE.* is not unique")

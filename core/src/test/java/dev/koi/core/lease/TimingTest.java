@@ -28,6 +28,17 @@ class TimingTest {
     assertThat(lease.electorWait()).isEqualTo(Duration.ofMillis(millis));
   }
 
+  @ParameterizedTest
+  @CsvSource({"1000, 2046", "5000, 5000", "35000, 35000"})
+  void aLeaseIsLengthenedToTheWaitThatIsAskedFor(long asked, long wait) {
+    Timing lease = Profile.named("normal").orElseThrow().lease();
+
+    Timing longer = lease.waitingFor(Duration.ofMillis(asked));
+
+    assertThat(longer.electorWait().toMillis()).isBetween(wait - 2, wait);
+    assertThat(longer.end().minus(longer.soft())).isEqualTo(lease.end().minus(lease.soft()));
+  }
+
   @Test
   void anUnknownProfileIsNone() {
     assertThat(Profile.named("slow")).isEmpty();

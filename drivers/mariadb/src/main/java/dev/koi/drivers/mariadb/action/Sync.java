@@ -2,6 +2,7 @@ package dev.koi.drivers.mariadb.action;
 
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.io.Locks;
+import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.mariadb.io.Acknowledgements;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.Instance;
@@ -14,6 +15,8 @@ import dev.koi.drivers.mariadb.plan.Assignment;
 public record Sync(Instance db, KeptConnection local) {
   /** A standby sees within one status interval that it is named. */
   private static final long GRACE_MILLIS = 2500;
+
+  private static final long LOCK_MILLIS = 1000;
 
   public void run() {
     Assignment wanted = Assignment.requested(db.call());
@@ -33,13 +36,22 @@ public record Sync(Instance db, KeptConnection local) {
 
   private boolean assign(Connection session, Assignment wanted) {
     Acknowledgements acknowledgements = new Acknowledgements(db, session);
-    return Locks.with(
-        Acknowledgements.lock(db),
+    Runnable work =
         () -> {
           // After maintenance this may run before `status`, and must not hide a lapse.
           acknowledgements.repair(session.sessions());
           acknowledgements.assign(wanted, GRACE_MILLIS);
-          return true;
-        });
+        };
+    long releaseAt = Time.millis() + LOCK_MILLIS;
+    while (!Locks.tryWith(Acknowledgements.lock(db), work)) {
+      // The check that has the lock may itself wait for a commit. The set already counts on no
+      // standby (SAFETY D4), and `work` corrects whatever that check does meanwhile.
+      if (!wanted.waits() && Time.millis() >= releaseAt) {
+        acknowledgements.release(wanted);
+        releaseAt = Time.millis() + LOCK_MILLIS;
+      }
+      Time.sleep(50);
+    }
+    return true;
   }
 }

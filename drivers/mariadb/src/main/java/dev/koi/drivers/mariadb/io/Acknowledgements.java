@@ -79,8 +79,7 @@ public record Acknowledgements(Instance db, Connection session) {
   public void assign(Assignment wanted, long graceMillis) {
     boolean waited = db.has(Marker.ASSIGNMENT) && assigned().waits();
     if (!wanted.waits()) {
-      db.note(Marker.ASSIGNMENT, wanted.text());
-      session.run("SET GLOBAL rpl_semi_sync_master_enabled = OFF");
+      release(wanted);
     }
     new Accounts(db, session).keepOnly(wanted.accounts());
     if (!wanted.waits()) {
@@ -99,6 +98,12 @@ public record Acknowledgements(Instance db, Connection session) {
       Time.sleep(100); // the server counts the commits that were under way as unacknowledged
     }
     db.note(Marker.ASSIGNMENT, wanted.excusing(facts().unacknowledged()).text());
+  }
+
+  /** The first step of an assignment under which commits wait for nobody. */
+  public void release(Assignment wanted) {
+    db.note(Marker.ASSIGNMENT, wanted.text());
+    session.run("SET GLOBAL rpl_semi_sync_master_enabled = OFF");
   }
 
   /** Commits a transaction that changes nothing. It waits for a standby like any other. */

@@ -6,14 +6,14 @@ SELECT 'serving ' || name || ' ' || current_setting(name)
 SELECT 'serving rule ' || concat_ws(E'\t', type,
     regexp_replace(array_to_string(database, ','), '[[:cntrl:]]', ' ', 'g'),
     regexp_replace(array_to_string(user_name, ','), '[[:cntrl:]]', ' ', 'g'),
-    address || coalesce('/' || (SELECT min(bits) FROM generate_series(0, 128) AS bits WHERE CASE
+    address || coalesce('/' || (SELECT min(bits)::text FROM generate_series(0, 128) AS bits WHERE CASE
       WHEN bits <= masklen(netmask::inet)
-        THEN host(netmask(set_masklen(netmask::inet, bits))) = host(netmask::inet) END)::text, ''),
+        THEN host(netmask(set_masklen(netmask::inet, bits))) = host(netmask::inet) END), ''),
     auth_method || CASE WHEN array_to_string(options, ' ') LIKE '%clientcert%' THEN '+cert' ELSE '' END)
   FROM pg_hba_file_rules WHERE type IN ('host', 'hostssl', 'hostnossl', 'hostnogssenc') AND error IS NULL;
 
 -- The running server keeps its former rules then, but none starts with such a line.
-SELECT 'serving unparsed ' || line_number FROM pg_hba_file_rules WHERE type IS NULL LIMIT 1;
+SELECT 'serving unparsed ' || line_number::text FROM pg_hba_file_rules WHERE type IS NULL LIMIT 1;
 
 -- The settings that koi has not written, without those that are about the machine or may hold a secret.
 WITH files AS (
