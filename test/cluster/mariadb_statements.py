@@ -67,7 +67,8 @@ def import_other_server(case, node):
     dump = case.site.folder / "all.sql"
     options = "--all-databases --ignore-database=app --ignore-database=koi_probe --skip-extended-insert"
     own = r"^INSERT INTO .(db|\w+_priv). .*'(koi_|localhost','mysql','\{)"
-    tables = " ".join(f"--ignore-table=mysql.help_{name}" for name in ("topic", "relation", "keyword"))
+    left_out = ("gtid_slave_pos", "help_topic", "help_relation", "help_keyword")
+    tables = " ".join(f"--ignore-table=mysql.{name}" for name in left_out)
     shell(f'mariadb-dump {options} {tables} | grep -avE "{own}" >{dump}; mariadb <{dump}')(case, node)
 
 
@@ -286,6 +287,18 @@ TABLE = [
         ],
         on=[MASTER],
         repaired="koi_replication",
+    ),
+    Scenario(
+        "dump_with_the_table_of_the_applier",
+        "mariadb-dump, mariadb",
+        [
+            shell("mariadb-dump mysql gtid_slave_pos >/run/mysqld/dump"),
+            "DROP TABLE mysql.gtid_slave_pos",  # as the import does, which lets other writes in
+            lambda case, _: case.site.await_writes(2),
+            shell("mariadb mysql </run/mysqld/dump"),
+        ],
+        on=[MASTER],
+        reported="MARIADB_APPLIER_FAILED",
     ),
     Scenario(
         "own_dump_without_a_flush",

@@ -79,6 +79,19 @@ class BackupTest(ScriptsCase):
         self.assertEqual("1 2", self.rows_of_copy(a, "latest"))
         self.assertEqual(["later.ibd", "written.ibd"], sorted(file.name for file in outside.glob("app/*")))
 
+    def test_copy_passes_an_import_that_replaced_the_table_of_the_applier(self):
+        a = self.a
+        self.form()
+        a.status(a)
+        a.run("./backup")
+        a.sql("CREATE TABLE app.model LIKE mysql.gtid_slave_pos", "DROP TABLE mysql.gtid_slave_pos")
+        a.insert(2)
+        a.sql("CREATE TABLE mysql.gtid_slave_pos LIKE app.model")
+        a.sql("INSERT INTO mysql.gtid_slave_pos VALUES (0, 4, 77, 1)")
+        a.insert(3)
+        a.run("./restore", KOI_RESTORE="check", KOI_RESTORE_TO="latest")
+        self.assertEqual("1 2 3", self.rows_of_copy(a, "latest"))
+
     def test_standby_without_the_shared_folder_is_named(self):
         a, b = self.a, self.b
         self.form(b)

@@ -111,6 +111,8 @@ public record Restorer(Instance db, RestorePlan plan) {
             "skip_log_bin",
             "skip_symbolic_links", // so that DATA DIRECTORY is ignored
             "log_slave_updates=OFF",
+            // An imported dump replaces this table, and the applier needs it for each transaction.
+            "replicate_ignore_table=mysql.gtid_slave_pos",
             "general_log=OFF",
             "slow_query_log=OFF",
             "innodb_buffer_pool_size=256M",
