@@ -13,7 +13,7 @@ from harness.debian import ROOT, require, run
 
 SLOW = True
 
-NEEDS_A_COMPILER = {"test_failed_mount"}
+NEEDS_A_COMPILER = {"test_failed_mount", "test_removal_order"}
 
 
 class GuestTest(unittest.TestCase):
