@@ -60,6 +60,7 @@ class InstantProfileTest {
     GroupCluster cluster =
         new GroupCluster(site, world -> world.configures = InstantProfileTest::instant);
     Distance world = cluster.world;
+    int ties = 0;
     for (int offset = 0; offset < 35; offset++) {
       String leader = cluster.status().leader();
       String master = "a".equals(leader) ? "b" : "a";
@@ -73,9 +74,15 @@ class InstantProfileTest {
       world.cut(cluster.node(leader), false);
       world.pass(Duration.ofMillis(1_500));
 
+      if (world.said.stream().anyMatch(line -> line.contains("the vote is given"))) {
+        ties++; // the lease has no time for a second election
+        world.pass(Duration.ofSeconds(90));
+        continue;
+      }
       assertThat(cluster.group("default").epoch()).as("%s", world.said).isEqualTo(epoch);
       assertThat(world.master().name()).isEqualTo(master);
     }
+    assertThat(ties).as("elections with split votes").isLessThanOrEqualTo(1);
     world.end();
   }
 

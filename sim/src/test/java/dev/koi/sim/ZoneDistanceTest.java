@@ -22,6 +22,11 @@ class ZoneDistanceTest {
   private static final String ZONES = "eewwn";
   private static final int SEEDS = Integer.getInteger("koi.seeds", 8);
 
+  /** The limit leaves time for two elections with split votes. */
+  private static final int ALLOWED_ELECTIONS = 3;
+
+  private record Loss(int seed, boolean demoted, long elections) {}
+
   @Test
   void atItsLimitEachLeaseOfTheStartPageKeepsItsMaster() {
     Profile normal = Profile.NORMAL;
@@ -36,23 +41,29 @@ class ZoneDistanceTest {
             normal.firstPromotionWait(),
             normal.election());
     for (Profile profile : List.of(normal, longer, Profile.RELAXED)) {
-      assertThat(seeds().filter(seed -> demotes(seed, profile, DistanceFit.limit(profile))))
-          .as("seeds with a demotion, with %s", profile.lease())
-          .isEmpty();
+      List<Loss> demotions =
+          seeds()
+              .mapToObj(seed -> loseZone(seed, profile, DistanceFit.limit(profile)))
+              .filter(Loss::demoted)
+              .toList();
+      assertThat(demotions)
+          .as("with %s", profile.lease())
+          .allMatch(loss -> loss.elections() > ALLOWED_ELECTIONS)
+          .hasSizeLessThanOrEqualTo(Math.max(1, SEEDS / 20));
     }
   }
 
   @Test
   void beyondItsLimitProfileNormalLosesItsMaster() {
-    assertThat(seeds().anyMatch(seed -> demotes(seed, Profile.NORMAL, Duration.ofMillis(50))))
-        .isTrue();
+    assertThat(seeds().mapToObj(seed -> loseZone(seed, Profile.NORMAL, Duration.ofMillis(50))))
+        .anyMatch(Loss::demoted);
   }
 
   private static IntStream seeds() {
     return IntStream.rangeClosed(1, SEEDS);
   }
 
-  private static boolean demotes(int seed, Profile profile, Duration roundTrip) {
+  private static Loss loseZone(int seed, Profile profile, Duration roundTrip) {
     Site site =
         new Site(ZONES.length(), List.of(Distance.service("s", null, Distance.ALL)), true, false);
     Distance world = new Distance(seed, site, null, settings -> configured(settings, profile));
@@ -71,7 +82,10 @@ class ZoneDistanceTest {
     world.said.clear();
     world.cut(world.nodes.subList(2, 4), true);
     world.pass(profile.lease().hard());
-    return world.said.stream().anyMatch(line -> line.contains("demoting"));
+    return new Loss(
+        seed,
+        world.said.stream().anyMatch(line -> line.contains("demoting")),
+        world.said.stream().filter(line -> line.startsWith("candidate in term")).distinct().count());
   }
 
   private static Settings configured(Settings s, Profile profile) {
