@@ -85,7 +85,10 @@ class ZoneDistanceTest {
     return new Loss(
         seed,
         world.said.stream().anyMatch(line -> line.contains("demoting")),
-        world.said.stream().filter(line -> line.startsWith("candidate in term")).distinct().count());
+        world.said.stream()
+            .filter(line -> line.startsWith("candidate in term"))
+            .distinct()
+            .count());
   }
 
   private static Settings configured(Settings s, Profile profile) {
