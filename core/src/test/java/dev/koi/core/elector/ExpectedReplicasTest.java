@@ -3,6 +3,7 @@ package dev.koi.core.elector;
 import static dev.koi.core.name.Cast.DB;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.agreed.Change;
 import dev.koi.core.etcd.RestoreGuard;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.message.GroupReport;
@@ -10,6 +11,7 @@ import dev.koi.core.message.NodeState;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.replication.Condition;
+import dev.koi.core.replication.LagLimit;
 import dev.koi.core.replication.Survey;
 import java.util.List;
 import java.util.Map;
@@ -83,6 +85,19 @@ class ExpectedReplicasTest {
     Survey survey = survey(at.settings(), Peers.reporting(at.heard(), "c", report, at.now()));
 
     assertThat(survey.outdated()).isTrue();
+  }
+
+  /** SAFETY D3 and D7. */
+  @Test
+  void aMasterThatHasLostAllDataGivesALagLimitNoPosition() {
+    play("nodes a b, +2000, write 5, +100");
+    cluster.master().log.clear(); // `wipe` would also demote it
+    play("+50");
+    var unknown = new LagLimit(5, null);
+    var set = cluster.group().replicas().with(unknown);
+    cluster.agreed = cluster.agreed.replay(new Change.ReplicasChanged(DB, set.epoch(), set));
+
+    assertThat(GroupReplicas.of(DB, cluster.situation()).lagLimit()).isEqualTo(unknown);
   }
 
   private Survey survey(ElectorSettings settings, Heard heard) {
