@@ -296,6 +296,7 @@ TABLE = [
             "DROP TABLE mysql.gtid_slave_pos",  # as the import does, which lets other writes in
             lambda case, _: case.site.await_writes(2),
             shell("mariadb mysql </run/mysqld/dump"),
+            lambda case, _: case.take_backup(),  # A restore from an earlier one stops at the import.
         ],
         on=[MASTER],
         reported="MARIADB_APPLIER_FAILED",

@@ -28,10 +28,10 @@ class BackupTest(ScriptsCase):
         for node in (self.a, self.b):
             node.variables["BACKUP_FOLDER"] = self.backups
 
-    def rows_of_copy(self, node, to):
+    def rows_of_copy(self, node, to, query=ROWS):
         output = node.run("./copy", KOI_COPY="create", KOI_RESTORE_TO=to)
         with Connection(re.search("KOI_CONNECT --socket=(.*)", output)[1]) as session:
-            ((rows,),) = session.query(ROWS)
+            ((rows,),) = session.query(query)
         self.assertIn("Removed", node.run("./copy", KOI_COPY="remove"))
         return rows
 
@@ -79,18 +79,32 @@ class BackupTest(ScriptsCase):
         self.assertEqual("1 2", self.rows_of_copy(a, "latest"))
         self.assertEqual(["later.ibd", "written.ibd"], sorted(file.name for file in outside.glob("app/*")))
 
-    def test_copy_passes_an_import_that_replaced_the_table_of_the_applier(self):
+    def test_copy_needs_a_backup_after_an_import_that_replaced_the_table_of_the_applier(self):
         a = self.a
         self.form()
         a.status(a)
         a.run("./backup")
+        before = moment()
         a.sql("CREATE TABLE app.model LIKE mysql.gtid_slave_pos", "DROP TABLE mysql.gtid_slave_pos")
         a.insert(2)
         a.sql("CREATE TABLE mysql.gtid_slave_pos LIKE app.model")
-        a.sql("INSERT INTO mysql.gtid_slave_pos VALUES (0, 4, 77, 1)")
         a.insert(3)
         a.run("./restore", KOI_RESTORE="check", KOI_RESTORE_TO="latest")
+        said = a.run("./copy", code=1, KOI_COPY="create", KOI_RESTORE_TO="latest")
+        self.assertRegex(said, "gtid_slave_pos.* Restore to a moment before that, or from a later backup")
+        self.assertEqual("1", self.rows_of_copy(a, before))
+        a.run("./backup")
         self.assertEqual("1 2 3", self.rows_of_copy(a, "latest"))
+
+    def test_copy_has_a_changed_sequence(self):
+        a = self.a
+        self.form()
+        a.sql("CREATE SEQUENCE app.ids")
+        a.status(a)
+        a.run("./backup")
+        a.sql("ALTER SEQUENCE app.ids RESTART WITH 1000000")
+        a.run("./restore", KOI_RESTORE="check", KOI_RESTORE_TO="latest")
+        self.assertEqual("1000000", self.rows_of_copy(a, "latest", "SELECT NEXTVAL(app.ids)"))
 
     def test_standby_without_the_shared_folder_is_named(self):
         a, b = self.a, self.b

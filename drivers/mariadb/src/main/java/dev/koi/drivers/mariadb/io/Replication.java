@@ -49,6 +49,11 @@ public record Replication(Instance db, Connection session) {
 
   /** Applies every whole transaction of the relay log, and stops the applier. */
   public void applyRelayLog(Path data) {
+    applyRelayLog(data, newCopyAdvice());
+  }
+
+  /** The same, with the sentence that says what to do if a transaction cannot be applied. */
+  void applyRelayLog(Path data, String advice) {
     endReceiver();
     Logs logs = new Logs(data);
     GtidState target = logs.received(GtidState.EMPTY, db.progress()).state();
@@ -63,7 +68,7 @@ public record Replication(Instance db, Connection session) {
             .ifPresent(this::applyFrom);
       }
       try {
-        awaitApplied(target, _ -> false);
+        awaitApplied(target, _ -> false, advice);
       } catch (Failure e) {
         if (session.wasLate() || before.reaches(Server.applied(session))) {
           throw e;
@@ -87,6 +92,10 @@ public record Replication(Instance db, Connection session) {
 
   /** Returns false as soon as the link is hopeless, and fails if the applier has stopped. */
   public boolean awaitApplied(GtidState target, Predicate<Link> isHopeless) {
+    return awaitApplied(target, isHopeless, newCopyAdvice());
+  }
+
+  private boolean awaitApplied(GtidState target, Predicate<Link> isHopeless, String advice) {
     Consumer<String> progress = db.progress();
     for (int round = 0; ; round++) {
       Optional<Link> link = link();
@@ -96,11 +105,11 @@ public record Replication(Instance db, Connection session) {
       }
       if (link.isEmpty() || !link.get().isApplying()) {
         throw new Failure(
-            "MariaDB cannot apply what follows GTID %s: %s. For a new copy, run `%s`."
+            "MariaDB cannot apply what follows GTID %s: %s. %s"
                 .formatted(
                     applied.tips().text(),
                     link.map(Link::trouble).orElse("replication was reset"),
-                    new DataDirectory(db).reinitCommand()));
+                    advice));
       }
       if (isHopeless.test(link.get())) {
         return false;
@@ -110,6 +119,10 @@ public record Replication(Instance db, Connection session) {
       }
       Time.sleep(round < 100 ? 3 : 50);
     }
+  }
+
+  private String newCopyAdvice() {
+    return "For a new copy, run `" + new DataDirectory(db).reinitCommand() + "`.";
   }
 
   /**

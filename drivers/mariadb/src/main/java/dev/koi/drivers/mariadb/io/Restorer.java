@@ -81,7 +81,9 @@ public record Restorer(Instance db, RestorePlan plan) {
       server.use(
           session -> {
             session.run("SET GLOBAL gtid_slave_pos = " + position);
-            new Replication(db, session).applyRelayLog(data);
+            // No table may be filtered out: with any filter, the applier skips ALTER SEQUENCE.
+            new Replication(db, session)
+                .applyRelayLog(data, "Restore to a moment before that, or from a later backup.");
             session.run("RESET SLAVE ALL");
           });
     }
@@ -111,8 +113,6 @@ public record Restorer(Instance db, RestorePlan plan) {
             "skip_log_bin",
             "skip_symbolic_links", // so that DATA DIRECTORY is ignored
             "log_slave_updates=OFF",
-            // An imported dump replaces this table, and the applier needs it for each transaction.
-            "replicate_ignore_table=mysql.gtid_slave_pos",
             "general_log=OFF",
             "slow_query_log=OFF",
             "innodb_buffer_pool_size=256M",
