@@ -290,6 +290,32 @@ class ArchiveTest(ScriptsCase):
         self.assertEqual(first_version, (archive / "00000003.history").read_text())
         self.assertEqual(history, (a.data / "pg_wal/00000003.history").read_text())
 
+    def test_partial_segment_that_the_archive_refuses_holds_nothing_up(self):
+        a, b = self.a, self.b
+        archive = a.root / "scratch"
+        a.run(PROGRAMS / "initdb", "--no-sync", "--wal-segsize=1")
+        # As if the archive had each from a node that was lost just after its promotion.
+        command = f"case %f in *.partial) exit 1; esac; cp %p {archive}/%f"
+        with open(a.data / "postgresql.conf", "a") as settings:
+            settings.write(f"archive_mode = on\narchive_command = '{command}'\n")
+        a.run("./start")
+        a.promote(1)
+        b.follow(a)
+        first = a.sql("CREATE TABLE t (id int); SELECT pg_walfile_name(pg_switch_wal())")
+        a.demote("move")
+        b.position()
+        b.promote(2)
+        second = b.sql("CREATE TABLE u (id int); SELECT pg_walfile_name(pg_switch_wal())")
+        a.run("./start")
+        a.follow(b)
+        self.assertTrue(any(a.data.glob("pg_wal/*.partial")) and any(b.data.glob("pg_wal/*.partial")))
+
+        def has_archived(node, segment):
+            return "WAL archiv" not in node.status(b) and (archive / segment).exists()
+
+        demo.await_that(lambda: has_archived(a, first), 60, "the former master has nothing left", 1)
+        demo.await_that(lambda: has_archived(b, second), 60, "the master archives its next segment", 1)
+
     def test_archive_has_no_hole_after_a_move_and_a_failover(self):
         a, b = self.a, self.b
         archive = a.root / "scratch/archive"

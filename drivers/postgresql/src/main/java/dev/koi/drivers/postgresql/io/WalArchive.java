@@ -101,7 +101,7 @@ public record WalArchive(Instance pg) {
         () -> {
           String command = directCommand();
           for (String file : command.isEmpty() ? List.<String>of() : spooled()) {
-            if (runCommand(command, spool().resolve(file))) {
+            if (runCommand(command, spool().resolve(file)) || WalRules.isOptional(file)) {
               Disk.delete(spool().resolve(file));
               Disk.delete(spool().resolve("archive_status/" + file + ".ready"));
             } else {
@@ -191,10 +191,15 @@ public record WalArchive(Instance pg) {
           if (new Configuration(pg).value("archive_library").isEmpty()
               ? archiveFirstVersion(file)
               : !primary) {
-            mark(file, ".done", ".ready");
-            new Server(pg).wakeArchiver();
+            skip(file);
           }
         });
+  }
+
+  /** Has the archiver go on with the next file. */
+  public void skip(String file) {
+    mark(file, ".done", ".ready");
+    new Server(pg).wakeArchiver();
   }
 
   /** For a file outside pg_wal, which pgBackRest's background process would not find. */

@@ -58,6 +58,22 @@ public final class WalRules {
   }
 
   /**
+   * Whether the archive can do without this file. No recovery reads a partial segment, and the next
+   * timeline begins with its records. Two nodes that were promoted from one position each have one
+   * of that name, with other bytes after the records, and an archive refuses the second for ever.
+   */
+  public static boolean isOptional(String file) {
+    return file.endsWith(".partial");
+  }
+
+  /** The optional file that the archiver tries next, if any. It takes history files first. */
+  public static Optional<String> nextIfOptional(List<String> waiting) {
+    return waiting.stream().anyMatch(Segments::isHistory)
+        ? Optional.empty()
+        : waiting.stream().findFirst().filter(WalRules::isOptional);
+  }
+
+  /**
    * A script that fails for each file outside this history. The archive may have a former master's
    * segments from beyond the end of its timeline.
    */

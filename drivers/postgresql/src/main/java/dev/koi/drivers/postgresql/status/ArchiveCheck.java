@@ -21,6 +21,7 @@ import dev.koi.drivers.postgresql.plan.DiskForecast;
 import dev.koi.drivers.postgresql.plan.HealthRules;
 import dev.koi.drivers.postgresql.plan.Parameters;
 import dev.koi.drivers.postgresql.plan.Retention;
+import dev.koi.drivers.postgresql.plan.WalRules;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -142,7 +143,9 @@ final class ArchiveCheck {
    */
   private boolean archives(boolean lastCallFailed) {
     List<String> waiting = new DataDirectory(pg).marked(".ready");
-    boolean failing = lastCallFailed && !isSettlingHistory(waiting);
+    Optional<String> refused = WalRules.nextIfOptional(waiting).filter(_ -> lastCallFailed);
+    refused.ifPresent(new WalArchive(pg)::skip);
+    boolean failing = lastCallFailed && refused.isEmpty() && !isSettlingHistory(waiting);
     Duration patience = parameters.stallLimit().multipliedBy(2);
     boolean behind = rules.isArchiveBehind(waiting.size());
     if (!behind) {

@@ -69,6 +69,19 @@ class PromotionRulesTest {
         .isEqualTo(Examples.files(offered));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "000000010000000000000005.partial 000000020000000000000005, true",
+    "000000010000000000000004 000000010000000000000005.partial, false",
+    "000000010000000000000005.partial 00000002.history, false",
+    "000000020000000000000005.00000028.backup, false"
+  })
+  void onlyAPartialSegmentThatIsNextMayBeSkipped(String names, boolean isSkipped) {
+    List<String> waiting = List.of(names.split(" ", -1));
+    assertThat(WalRules.nextIfOptional(waiting).orElse(null))
+        .isEqualTo(isSkipped ? waiting.getFirst() : null);
+  }
+
   @Test
   void aFormerMasterKeepsACompleteSegmentThatHasNoMarker() {
     List<String> files = Examples.files("1:1 1:2 2:3 2:4 2:5");
