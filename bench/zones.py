@@ -28,6 +28,8 @@ TIMES = "time {\n  profile normal\n}\n"
 OUTAGE_AIM_MILLIS = 2046 + 2000  # the lease wait of that profile, and 2 s
 ROUND_TRIPS_MILLIS = (2, 30, 100)
 COMMITS = 40
+# The return of a zone loads this machine, which can suspend the master and so delay the grace (SAFETY S7).
+REST_SECONDS = 5
 FIRST_IDS = itertools.count(1, 10**7)
 
 
@@ -54,6 +56,8 @@ def await_rows(writer: Writer, since: float, count: int) -> list[tuple[int, floa
 
 def outage_millis(site: Any, of_master: bool) -> float:
     """From the cut to the first acknowledgement after it. The client knows which nodes are left."""
+    site.await_replicating()
+    time.sleep(REST_SECONDS)
     master = site.await_replicating()
     remote = site.synchronous_standbys(master)
     lost, left = (site.zone_of(master), remote) if of_master else (remote, [master])
