@@ -290,12 +290,15 @@ rotate_log() {
 
 # first_error OFFSET: of the log from that byte on. Up to 7.0, Redis marks its greeting as it does errors.
 # A fault in the configuration has no mark, and is named in the last line. The server goes on without an
-# optional address, as on a machine without IPv6.
+# optional address, as on a machine without IPv6. Redis 8 lists unknown directives below a heading, with
+# their values, which may be secret.
 first_error() {
   tail -c "+$(($1 + 1))" server.log | awk '
     /WARNING|oO0Oo| version=|Configuration loaded|Server initialized|maxclients|open files/ { next }
     /Could not create server TCP/ { unbound = $0; next }
     /Failed listening on port/ && unbound != "" { $0 = unbound }
+    /Unresolved Configuration/ { unknown = 1; next }
+    unknown && split($0, word, /[\047 ]+/) >= 8 { last = "Bad directive " word[8]; exit }
     NF { last = $0 }
     $6 == "#" { last = substr($0, index($0, "#") + 2); exit }
     END { sub(/\.$/, "", last); print last == "" ? "it logged no error" : substr(last, 1, 110) }'

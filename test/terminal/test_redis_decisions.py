@@ -131,6 +131,7 @@ class RedisDecisionsTest(unittest.TestCase):
         for setting, cause in (("", "Wrong signature"), ("no-such hidden", "Bad directive")):
             said = self.decide(f"setting='{setting}'; {script}", None)
             self.assertRegex(said, f"^The server exited while it started: {cause}.* See /.*/server.log")
+            self.assertNotIn("hidden", said)
 
     def test_a_skipped_address_is_not_the_first_error(self):
         def first_error(*lines):
