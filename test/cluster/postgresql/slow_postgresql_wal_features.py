@@ -21,6 +21,21 @@ class WalFeaturesTest(BusyCase):
         a.sql("SELECT pg_drop_replication_slot('audit')")
         self.assertEqual("", a.run("./validate", **removal))
 
+    def test_standby_synchronizes_logical_slots(self) -> None:
+        self.require_17()
+        a, b = self.a, self.b
+        self.form(b)
+        for replica in (a, b):
+            replica.alter_system(
+                "wal_level = logical", "hot_standby_feedback = on", "sync_replication_slots = on"
+            )
+            replica.run("./stop")
+            replica.run("./start")
+        a.promote(2, b)
+        b.follow(a)
+        a.sql("SELECT pg_create_logical_replication_slot('feed', 'pgoutput', failover => true)")
+        b.await_answer("SELECT slot_name FROM pg_replication_slots WHERE synced", "feed")
+
     def test_standby_that_copies_no_slots_is_named(self) -> None:
         self.require_17()
         a, b = self.a, self.b
