@@ -16,7 +16,7 @@ CACHE = ROOT / "build/debian"
 SUITES = {12: "bookworm", 13: "trixie"}
 SUITE = SUITES[12]
 LEVEL_2_RELEASE, LEVEL_3_RELEASE, LEVEL_4_RELEASE = "2a4f82ef", "f92a7942", "205b6ccf"
-LAST_RELEASE = "e4f6c803"
+LEVEL_5_RELEASE, LAST_RELEASE = "e4f6c803", "286ae9a7"
 ENVIRONMENT = {"PATH": "/usr/sbin:/usr/bin:/sbin:/bin", "HOME": "/root", "DEBIAN_FRONTEND": "noninteractive"}
 
 

@@ -7,17 +7,20 @@ import subprocess
 import unittest
 from pathlib import Path
 
-from harness.debian import CACHE, LAST_RELEASE, LEVEL_2_RELEASE, LEVEL_3_RELEASE, LEVEL_4_RELEASE
+from harness import debian
+from harness.debian import CACHE
 from harness.machines import ROOT, Machine
 
 # By feature level: the commit, and the variable that may name a built checkout of it.
 RELEASES = {
     1: ("54327c5", "KOI_RELEASE"),
-    2: (LEVEL_2_RELEASE, "KOI_RELEASE_2"),
-    3: (LEVEL_3_RELEASE, "KOI_RELEASE_3"),
-    4: (LEVEL_4_RELEASE, "KOI_RELEASE_4"),
-    5: (LAST_RELEASE, "KOI_RELEASE_5"),
+    2: (debian.LEVEL_2_RELEASE, "KOI_RELEASE_2"),
+    3: (debian.LEVEL_3_RELEASE, "KOI_RELEASE_3"),
+    4: (debian.LEVEL_4_RELEASE, "KOI_RELEASE_4"),
+    5: (debian.LEVEL_5_RELEASE, "KOI_RELEASE_5"),
+    6: (debian.LAST_RELEASE, "KOI_RELEASE_6"),
 }
+CURRENT_LEVEL = 6  # the highest that this checkout supports
 
 # A handover starts a JVM within the lease, and these tests assert that nothing moves.
 HANDOVER_LEASE = """\

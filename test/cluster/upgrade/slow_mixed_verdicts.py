@@ -163,13 +163,17 @@ class MixedVerdictsTest(DefinitionCase):
             self.apply(witness(f"environment {{ LEADER {leader} }}") + DEFINITION, on=self.site[NEW])
             self.assert_everywhere("services/01-witness/service.conf", f"LEADER {leader}")
 
+
+class Level5VerdictsTest(MixedVerdictsTest):
+    level = 5
+
     def test_the_keys_of_level_6_are_refused(self):
         for text in (witness("suspend false"), witness() + "time { failover_after 5m }\n"):
             refusal = self.apply(text + DEFINITION, code=1, on=self.site[NEW])
             self.assertIn("needs feature level 6", json.dumps(refusal))
 
 
-class Level4VerdictsTest(MixedVerdictsTest):
+class Level4VerdictsTest(Level5VerdictsTest):
     level = 4
 
     def test_a_key_of_a_later_level_is_refused(self):

@@ -13,7 +13,7 @@ from harness.case import LONG_LEASE, PATIENCE, ClusterCase, configuration
 from harness.machines import ROOT, demo, now, only_late
 from harness.network import run
 from harness.scripts_log import tenures
-from harness.versions import HANDOVER_LEASE, VersionedMachine, add_machines, release
+from harness.versions import CURRENT_LEVEL, HANDOVER_LEASE, VersionedMachine, add_machines, release
 from store_case import StoreCase
 
 # A machine's /var/lib is empty, so nginx cannot have its temporary folders there.
@@ -151,7 +151,7 @@ class UpgradeSteps:
         self.assertEqual((self.level, []), (view["level"], view["blockers"]))
         before = self.group("default")
         self.obeyed(machine, "upgrade", "finalize")
-        self.assertEqual(6, self.koi_json(machine, "upgrade", "status")["level"])
+        self.assertEqual(CURRENT_LEVEL, self.koi_json(machine, "upgrade", "status")["level"])
         self.check()
         after = self.group("default")
         self.assertEqual((before["master"], before["epoch"]), (after["master"], after["epoch"]))
@@ -399,6 +399,10 @@ class Level5Upgrade(Level2Upgrade):
     level = 5
 
 
+class Level6Upgrade(Level2Upgrade):
+    level = 6
+
+
 class Level4Restarts(StoreUpgrade):
     level = 4
 
@@ -410,7 +414,7 @@ class Level4Restarts(StoreUpgrade):
         machine.daemon_root, since = self.old, len(machine.said())
         machine.start()
         self.assertNotEqual(0, machine.exit_code(PATIENCE))
-        self.assertIn("level 6", machine.said(since))
+        self.assertIn(f"level {CURRENT_LEVEL}", machine.said(since))
         machine.daemon_root = self.new
         self.check()
 
@@ -464,7 +468,7 @@ class Level2Runner(UpgradeSteps, ClusterCase):
         self.move_all("b")
         self.assertNotRegex(self.site["b"].said(), "a change of the agreed state")
         status = json.loads(self.site["b"].koi("status", "-o", "json").stdout)
-        self.assertEqual(6, status["level"])
+        self.assertEqual(CURRENT_LEVEL, status["level"])
         texts = [problem["text"] for problem in status["problems"]]
         self.assertEqual(["The quorum needs a: without it, every master stops"], texts)
         self.judge()

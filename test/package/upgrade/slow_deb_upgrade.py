@@ -13,7 +13,7 @@ from harness import debian
 from harness.container import Container, cgroup_mount
 from harness.debian import eventually, require
 from harness.network import Network
-from harness.versions import HANDOVER_LEASE
+from harness.versions import CURRENT_LEVEL, HANDOVER_LEASE
 
 VIP = "192.0.2.10"
 INSTALL_NEW = "apt-get install -y ./new/koi_*.deb"
@@ -250,7 +250,7 @@ class DefinitionUpgradeTest(PostgresqlCase):
             writer.await_more()
         self.assertEqual([], writer.errors)
         self.assertRegex(master.run("koi status"), r"(?s)NOTICES.*No standby can take over")
-        self.assertIn("level 6", master.run("koi upgrade finalize"))
+        self.assertIn(f"level {CURRENT_LEVEL}", master.run("koi upgrade finalize"))
         self.assertEqual(4, master.attempt("koi status").returncode)
         master.run(f"koi undrain {first.name} && koi undrain {second.name}")
         master.run(RELEASED_LOOP)
@@ -270,6 +270,8 @@ class DefinitionUpgradeTest(PostgresqlCase):
 
 
 class NewDefaultsTest(PostgresqlCase):
+    release = debian.LEVEL_5_RELEASE
+
     def test_a_cluster_of_the_release_adopts_the_line_under_a_writer(self):
         nodes = self.set_up_cluster("true")
         nodes[0].run(f"echo '{DEFINITION}' >cluster.conf && koi apply cluster.conf --yes")
@@ -335,6 +337,10 @@ class GoBackTest(PostgresqlCase):
         rows = set(map(int, sql(first, "select n from numbers").stdout.split()))
         self.assertEqual(set(), set(writer.acknowledged) - rows)
         self.passed = True
+
+
+class GoBackToLevel5Test(GoBackTest):
+    release = debian.LEVEL_5_RELEASE
 
 
 class GoBackToLevel4Test(GoBackTest):
@@ -428,7 +434,7 @@ class MariadbUpgradeTest(DatabaseCase):
             self.assertEqual((before, "current"), (self.master(node), self.scripts(node)))
             writer.await_more()
         first.run("koi upgrade finalize")
-        self.assertEqual(6, json.loads(first.run("koi upgrade status -o json"))["level"])
+        self.assertEqual(CURRENT_LEVEL, json.loads(first.run("koi upgrade status -o json"))["level"])
         first.run("koi status --wait 5m")
         self.assertEqual([], writer.errors)
         self.assertEqual(drills, self.drills(first))

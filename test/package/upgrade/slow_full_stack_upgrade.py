@@ -18,7 +18,7 @@ from harness.container import Container, cgroup_mount
 from harness.debian import eventually, require
 from harness.engine_site import REGISTRY, EngineSite
 from harness.pgclient import Connection, Writer
-from harness.versions import HANDOVER_LEASE
+from harness.versions import CURRENT_LEVEL, HANDOVER_LEASE, RELEASES
 from harness.zone_site import TWO_AND_A_WITNESS
 
 DATA_NODES, WITNESS = "abcd", "e"
@@ -93,7 +93,7 @@ class FullStackUpgradeTest(unittest.TestCase):
                 print(machine.attempt("journalctl -u koinode -n 40 -o cat").stdout, file=sys.stderr)
 
     def test_the_upgrade_disturbs_nothing_and_failovers_work_afterwards(self) -> None:
-        self.assertEqual(5, self.ask("upgrade status")["level"])
+        self.assertEqual(max(RELEASES), self.ask("upgrade status")["level"])
         before = self.running()
         for name in "ecbda":  # the masters last
             self.upgrade(self.machines[name])
@@ -128,7 +128,7 @@ class FullStackUpgradeTest(unittest.TestCase):
 
     def finalize(self) -> None:
         print(self.a.run("koi upgrade status && koi status && koi upgrade finalize"))
-        self.assertEqual(6, self.ask("upgrade status")["level"])
+        self.assertEqual(CURRENT_LEVEL, self.ask("upgrade status")["level"])
         self.site.await_ok()
         # That takes 40 s or more, in which each periodic check runs at the new level.
         self.await_rows(DATA_NODES, 200)
