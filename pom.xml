@@ -46,7 +46,6 @@
     <tests.skipUnits>${maven.test.skip}</tests.skipUnits>
     <tests.skipSimulations>${maven.test.skip}</tests.skipSimulations>
     <tests.reports>${project.build.directory}/surefire-reports</tests.reports>
-    <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
     <errorprone.version>2.50.0</errorprone.version>
     <nullaway.version>0.14.3</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
@@ -62,6 +61,7 @@
     <jqwik.version>1.9.3</jqwik.version>
     <jazzer.version>0.30.0</jazzer.version>
     <archunit.version>1.5.0</archunit.version>
+    <xz.version>1.10</xz.version>
   </properties>
 
   <dependencyManagement>
@@ -93,6 +93,7 @@
       <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><version>${jqwik.version}</version></dependency>
       <dependency><groupId>com.code-intelligence</groupId><artifactId>jazzer-junit</artifactId><version>${jazzer.version}</version></dependency>
       <dependency><groupId>com.tngtech.archunit</groupId><artifactId>archunit</artifactId><version>${archunit.version}</version></dependency>
+      <dependency><groupId>org.tukaani</groupId><artifactId>xz</artifactId><version>${xz.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
 
@@ -222,7 +223,7 @@
       </build>
     </profile>
     <profile>
-      <!-- JAZZER_FUZZ=1 ./mvnw test -pl wire -am -Dtest=ScanFuzzTest: looks for new inputs, for a minute. -->
+      <!-- JAZZER_FUZZ=1 bin/test ScanFuzzTest: looks for new inputs, for a minute. -->
       <id>fuzz</id>
       <activation><property><name>env.JAZZER_FUZZ</name></property></activation>
       <properties><tests.instrumented>true</tests.instrumented></properties>

@@ -144,7 +144,8 @@ class DaemonGoneTest(Armed):
         self.arm(*self.service(demote="exec sleep 1000"))
         self.daemon.kill()
         self.confirmed()
-        self.assertEqual(["demote", "demote", "stop"], self.names())
+        # If the other guard cuts first, this one may see the killed demote before the cut, and begin `stop`.
+        self.assertIn(self.names(), (["demote", "demote", "stop"], ["demote", "stop", "demote", "stop"]))
         self.assertGreaterEqual(float(self.log()[1][1]) + 0.02, uptime(begin + HARD))
 
     def test_a_demote_that_fails_is_followed_by_stop_and_status(self):

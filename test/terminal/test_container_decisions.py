@@ -4,6 +4,7 @@ package/containers tests the same scripts with the real programs.
 """
 
 import os
+import shlex
 import subprocess
 import tempfile
 import unittest
@@ -13,7 +14,7 @@ TEMPLATE = Path(__file__).resolve().parents[2] / "templates/container"
 
 # The file `rules` is the firewall. An exit code in `nft` or `iptables` makes that program fail.
 FIREWALL = f"""set -u
-. {TEMPLATE}/koi-forwarding.sh
+. {shlex.quote(str(TEMPLATE))}/koi-forwarding.sh
 STATE_FOLDER=. NAME=shop server_pid=1
 write_state() {{ echo "$2" >"$1"; }}
 timeout() {{ [[ ! -e ${{2%-save}} ]] || return "$(<"${{2%-save}}")"; }}

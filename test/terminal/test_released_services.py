@@ -1,6 +1,7 @@
 """The service folders that the templates of each release wrote are read and refreshed."""
 
 import json
+import lzma
 import subprocess
 import tempfile
 import unittest
@@ -34,7 +35,8 @@ class ReleasedServicesTest(unittest.TestCase):
 
     def check(self, archive, count):
         self.folder = Path(self.enterContext(tempfile.TemporaryDirectory()))
-        subprocess.run(["tar", "-x", "--no-same-owner", "-f", archive, "-C", self.folder], check=True)
+        unpacked = lzma.decompress(archive.read_bytes())
+        subprocess.run(["tar", "-x", "--no-same-owner", "-C", self.folder], input=unpacked, check=True)
         groups = sorted(self.folder.glob("groups/*"))
         (self.folder / "koi.conf").write_text(
             'node { runner true }\ncluster { password "only for this test"\ntransport 127.0.0.1 }\n'

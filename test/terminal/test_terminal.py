@@ -83,7 +83,8 @@ class TerminalTest(unittest.TestCase):
             fcntl.ioctl(1, termios.TIOCSWINSZ, struct.pack("HHHH", rows, columns, 0, 0))
             os.environ.pop("COLUMNS", None)
             os.environ["TERM"] = "xterm"
-            os.execv(KOI, [str(KOI), *words, "-f", str(self.conf)])
+            # Not execv: the module readline, which pytest imports, sets a COLUMNS that os.environ lacks.
+            os.execve(KOI, [str(KOI), *words, "-f", str(self.conf)], os.environ)
         self.addCleanup(os.close, master)
         return pid, master
 

@@ -147,7 +147,7 @@ class FenceConfigurationTest {
       })
   void theDefaultsOfAnInstalledAgentCount(
       String agent, String line, String timeout, String warning) {
-    assumeTrue(Files.exists(Path.of("/usr/sbin", agent)), "install fence-agents");
+    assumeTrue(Files.exists(Path.of("/usr/sbin", agent)), agent + " is missing");
     List<String> problems =
         problems(
             "fence { node a {\nagent %s\n%s\n}\ntimeout %s\ncommand /x }"

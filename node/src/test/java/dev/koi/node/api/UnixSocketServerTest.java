@@ -219,7 +219,8 @@ class UnixSocketServerTest {
   @Test
   void anotherUserMayReadButNotOrder() throws Exception {
     Path setpriv = Path.of("/usr/bin/setpriv");
-    Assumptions.assumeTrue("root".equals(System.getProperty("user.name")) && Files.exists(setpriv));
+    Assumptions.assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
+    Assumptions.assumeTrue(Files.exists(setpriv), "setpriv is missing");
     Assumptions.assumeTrue(everybodyReads(), "the checkout is for its owner alone");
     try (UnixSocketServer server = open(PATIENT)) {
       // As an admin who lets everybody read would do:

@@ -89,6 +89,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.FieldSource;
+import org.tukaani.xz.XZInputStream;
 
 /** Files and answers of level 3 and later: reading and writing them again loses nothing. */
 class DefinitionFormatsTest {
@@ -385,8 +386,12 @@ class DefinitionFormatsTest {
 
   /** Returns the folder that was /etc/koi on node a. */
   private Path extractEtc(Fixtures level, String cluster) throws Exception {
-    String archive = level.resolve(cluster + "/files.tar.xz").toString();
-    var tar = new ProcessBuilder("tar", "-xof", archive, "-C", temporary.toString(), "a/etc");
+    Path archive = temporary.resolve("files.tar");
+    try (var in =
+        new XZInputStream(Files.newInputStream(level.resolve(cluster + "/files.tar.xz")))) {
+      Files.write(archive, in.readAllBytes());
+    }
+    var tar = new ProcessBuilder("tar", "-xof", "files.tar", "a/etc").directory(temporary.toFile());
     assertThat(tar.start().waitFor()).isZero();
     return temporary.resolve("a/etc");
   }

@@ -88,7 +88,7 @@ class EarlierGuardsTest {
     Cells cells = fill(Duration.ofMinutes(30));
     Process daemon = begin(cells);
     for (ProcessHandle guard : Bench.named(runDir)) {
-      Process kill = new ProcessBuilder("kill", "-STOP", String.valueOf(guard.pid())).start();
+      Process kill = new ProcessBuilder("sh", "-c", "kill -STOP " + guard.pid()).start();
       assertThat(kill.waitFor()).isZero();
     }
     daemon.destroyForcibly();

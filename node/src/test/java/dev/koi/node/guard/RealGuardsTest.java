@@ -335,7 +335,7 @@ class RealGuardsTest {
   }
 
   private static void stop(ProcessHandle process) throws IOException {
-    Process kill = new ProcessBuilder("kill", "-STOP", String.valueOf(process.pid())).start();
+    Process kill = new ProcessBuilder("sh", "-c", "kill -STOP " + process.pid()).start();
     assertThat(kill.onExit().join().exitValue()).isZero();
   }
 }

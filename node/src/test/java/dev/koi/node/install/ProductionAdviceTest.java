@@ -49,6 +49,9 @@ class ProductionAdviceTest {
     for (Template.Program program : TemplateCatalog.named(template).programs()) {
       node.write("bin/" + program.name(), "#!/bin/sh\nexit 1\n", "rwx------");
     }
+    for (String server : List.of("postgres", "mariadbd")) {
+      node.write("bin/" + server, "#!/bin/sh\nexit 1\n", "rwx------");
+    }
     node.write("pgbackrest.conf", "[global]\nrepo1-path=/srv/backup\n", "rw-------");
     String text =
         "%s\nservice db {\ntemplate %s\nuser %s\n%s}\n%s"

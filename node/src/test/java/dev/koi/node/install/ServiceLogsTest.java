@@ -65,7 +65,8 @@ class ServiceLogsTest {
 
   @Test
   void readsOnlyWhatTheServicesUserMayRead() throws Exception {
-    assumeTrue("root".equals(System.getProperty("user.name")) && Files.exists(GUARD));
+    assumeTrue("root".equals(System.getProperty("user.name")), "needs root");
+    assumeTrue(Files.exists(GUARD), "koi-guard is not built");
     Path target = Files.writeString(folder.resolve("target"), "private\n");
     Files.createSymbolicLink(log, target);
     Files.setAttribute(folder, "unix:mode", 0755);
