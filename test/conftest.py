@@ -13,6 +13,7 @@ CASE = pytest.StashKey[object]()
 
 def pytest_addoption(parser):
     parser.addoption("--tier-results", metavar="FILE", help="run only one tier, and append its results here")
+    parser.addoption("--name", default="", help="run only the tests whose full name contains this")
 
 
 def interrupted(number, _frame):
@@ -25,12 +26,15 @@ def pytest_configure(config):
     os.environ["PYTHONPATH"] = os.pathsep.join(map(str, config.getini("pythonpath")))
 
 
+def name_of(item):
+    return f"{item.path.stem}.{item.getmodpath()}"
+
+
 def record(item, outcome, reason=""):
     """Written at once, so that it is known even if this process is killed."""
     if file := item.config.getoption("tier_results"):
-        name = f"{item.path.stem}.{item.getmodpath()}"
         with open(file, "a", encoding="utf-8") as results:
-            print(json.dumps([name, outcome, " ".join(reason.split())]), file=results)
+            print(json.dumps([name_of(item), outcome, " ".join(reason.split())]), file=results)
 
 
 @pytest.hookimpl(trylast=True)
@@ -39,6 +43,8 @@ def pytest_collection_modifyitems(config, items):
     items.sort(key=lambda item: (item.path, item.parent.name))
     if config.getoption("tier_results"):
         items[:] = [item for item in items if tiers.is_selected(item.path, item.cls, item.function)]
+    wanted = config.getoption("name")
+    items[:] = [item for item in items if wanted in f"{item.path.parent.name}/{name_of(item)}"]
     for item in items:
         record(item, "selected")
 

@@ -36,7 +36,7 @@ QUICK_TIMEOUT, SLOW_TIMEOUT, CLEANUP_TIMEOUT = 900, 3600, 60
 class ModuleRun:
     """The process of one module, and its results once it has ended."""
 
-    def __init__(self, file, scratch, environment, timeout, keywords):
+    def __init__(self, file, scratch, environment, timeout, choice):
         self.name = f"{file.parent.name}/{file.stem}"
         self.prefix = f"{file.parent.name}/"
         folder = Path(tempfile.mkdtemp(dir=scratch))
@@ -48,7 +48,7 @@ class ModuleRun:
         with open(self.output, "wb") as output:
             # A session of its own: the kernel shares the processors out by sessions first.
             self.process = subprocess.Popen(
-                [*PYTEST, f"--tier-results={self.results}", "-k", keywords, file], cwd=file.parent,
+                [*PYTEST, f"--tier-results={self.results}", *choice, file], cwd=file.parent,
                 stdin=subprocess.DEVNULL, stdout=output, stderr=subprocess.STDOUT, start_new_session=True,
                 env={**os.environ, **environment, "PYTEST_DISABLE_PLUGIN_AUTOLOAD": "1"})
 
@@ -116,13 +116,14 @@ def run_modules(files, jobs, start):
     return ended
 
 
-def report(runs, wall):
+def report(runs, wall, may_be_empty):
     """Returns the exit code."""
     for run in sorted(runs, key=lambda each: -each.wall):
         print(run.times())
     print(f"all modules: {wall:.1f} s wall, {sum(run.cpu for run in runs):.1f} s CPU")
     outcomes = {test: outcome for run in runs for test, outcome in run.outcomes().items()}
-    outcomes = outcomes or {"no test was found": ("failed", "")}
+    if not outcomes and not may_be_empty:
+        outcomes = {"no test was found": ("failed", "")}
     for wanted in ("skipped", "failed"):
         for test, (outcome, reason) in sorted(outcomes.items()):
             if outcome == wanted:
@@ -147,6 +148,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--slow", action="store_true", help="run the slow tier instead of the quick one")
     parser.add_argument("-k", default="", metavar="EXPRESSION", help="only these tests, as with pytest -k")
+    parser.add_argument("--name", default="", help="for `bin/test NAME`, which fails if no step has a match")
     parser.add_argument("--jobs", type=int, help="how many modules run at once")
     parser.add_argument("--timeout", type=float, help="seconds after which a module is ended and fails")
     parser.add_argument("paths", nargs="+", type=Path, metavar="PATH", help="a folder of modules, or one")
@@ -168,12 +170,13 @@ def main():
     tier = {"KOI_TEST_TIER": "slow" if options.slow else "quick"}
     # Real-time priority is for one daemon on a machine: many take turns of a tenth of a second each.
     shared = {**tier, "KOI_PRIORITY": "normal"}
+    choice = ["-k", options.k, f"--name={options.name}"]
     begin = time.monotonic()
     with tempfile.TemporaryDirectory(prefix="koi-results-") as scratch:
         runs = run_modules([file for file in files if file not in alone], jobs,
-                           lambda file: ModuleRun(file, scratch, shared, timeout, options.k))
-        runs += run_modules(alone, 1, lambda file: ModuleRun(file, scratch, tier, timeout, options.k))
-        return report(runs, time.monotonic() - begin)
+                           lambda file: ModuleRun(file, scratch, shared, timeout, choice))
+        runs += run_modules(alone, 1, lambda file: ModuleRun(file, scratch, tier, timeout, choice))
+        return report(runs, time.monotonic() - begin, may_be_empty=bool(options.name))
 
 
 if __name__ == "__main__":

@@ -7,7 +7,7 @@ import subprocess
 import time
 from pathlib import Path
 
-from runner import outcome, packages
+from runner import outcome
 from runner.outcome import Outcome
 from runner.plan import ROOT, Part, Step
 
@@ -40,7 +40,21 @@ class StepRun:
         return result
 
 
-def run_part(part: Part, seed: int, in_ci: bool) -> Outcome:
+def set_up(packages: list[str]) -> list[str]:
+    """Returns the packages that are still missing. Ends the run if koi cannot be built here."""
+    # Leaving this block waits for it, also after a signal: an interrupted dpkg would need a repair.
+    with subprocess.Popen([ROOT / "tools/set-up", "bin/test", *packages], stdout=subprocess.PIPE) as process:
+        missing = process.communicate()[0].decode().split()
+    if process.returncode:
+        raise SystemExit(1)
+    return missing
+
+
+def run_part(part: Part, seed: int, in_ci: bool) -> tuple[list[Outcome], list[str]]:
+    """Returns the steps' outcomes, and the packages that are missing."""
+    missing = set_up(part.packages)
+    if missing and in_ci:
+        return [], missing
     logs = ROOT / "build/test" / part.name
     shutil.rmtree(logs, ignore_errors=True)
     logs.mkdir(parents=True)
@@ -50,8 +64,7 @@ def run_part(part: Part, seed: int, in_ci: bool) -> Outcome:
     waiting = [(step, step.after or previous) for step, previous in zip(part.steps, before, strict=False)]
     running, done, outcomes = [build], {"packages"}, []
     try:
-        missing = packages.install(part.packages, logs / "packages.log")
-        while running and not (missing and in_ci):
+        while running:
             time.sleep(0.1)
             for run in [run for run in running if run.process.poll() is not None]:
                 running.remove(run)
@@ -71,4 +84,4 @@ def run_part(part: Part, seed: int, in_ci: bool) -> Outcome:
                 os.killpg(run.process.pid, signal.SIGTERM)
         for run in running:
             run.process.wait()
-    return outcome.of_part(part.name, outcomes, missing, in_ci)
+    return outcomes, missing

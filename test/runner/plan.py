@@ -30,6 +30,7 @@ class Step:
     after: str | None = None
     nice: bool = False
     skips: list[str] = field(default_factory=list)
+    only: str = ""
 
     def __post_init__(self) -> None:
         if sum(map(bool, (self.quick, self.slow, self.model, self.scenarios, self.run))) != 1:
@@ -49,6 +50,7 @@ class Step:
             return self.run
         options = ["--slow"] if self.slow else []
         options += [f"--timeout={self.timeout}"] if self.timeout else []
+        options += [f"--name={self.only}"] if self.only else []
         return f"needs_pytest {self.under} test/run {shlex.join(options + modules(self.quick + self.slow))}"
 
 

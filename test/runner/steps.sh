@@ -26,6 +26,16 @@ on_debian_13() {
   if [ "$(id -u)" = 0 ]; then test/with-debian-13 "$@"; else skip "$1 of Debian 13: needs root"; fi
 }
 
+# as_new_user COMMAND: on a new machine. The tests that need root or a missing program are skipped there.
+as_new_user() {
+  local reason
+  if reason=$(test/fresh-machine --check); then
+    CI='' test/fresh-machine --user "$1"
+  else
+    skip "a new machine: $reason"
+  fi
+}
+
 # for_each FUNCTION ARGUMENT...: each call counts as a test.
 for_each() {
   local argument passed=0 failed=0
@@ -56,6 +66,12 @@ seeded_tests() {
 # sim_tests TAGS: the tests of the module sim that match a JUnit tag expression, with all their seeds.
 sim_tests() { java_tests -Dtests.skipUnits "-Dtests.tags=$1" -Dkoi.quick=false; }
 
+# named_tests MODULES PATTERNS: whatever their tags. Maven would fail for the modules that these depend on,
+# which have no such test; the summary fails if none has.
+named_tests() {
+  java_tests -pl "$1" -am "-Dtest=$2" -Dsurefire.failIfNoSpecifiedTests=false '-Dtests.tags=any() | none()'
+}
+
 scenario() {
   local command=(bin/sim --first "$KOI_TEST_SEED" --seeds "$seeds" --minutes 5)
   [[ $1 = --* ]] || command+=(--scenario)
@@ -71,7 +87,7 @@ simulate() {
 
 # fuzz FILE#METHOD: looks for new inputs for a minute. Jazzer fuzzes only one method in a JVM.
 fuzz() {
-  JAZZER_FUZZ=1 java_tests -pl "${1%%/src/*}" -am "-Dtest=$(basename "${1%#*}" .java)#${1#*#}"
+  JAZZER_FUZZ=1 named_tests "${1%%/src/*}" "$(basename "${1%#*}" .java)#${1#*#}"
 }
 
 fuzzing() {

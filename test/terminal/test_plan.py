@@ -10,7 +10,7 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
-from runner import plan, results
+from runner import plan, results, selection
 from runner.plan import ROOT
 
 
@@ -49,7 +49,7 @@ class PartTest(unittest.TestCase):
         if shutil.which("git") is None:
             self.skipTest("git is missing")
         self.root = Path(self.enterContext(tempfile.TemporaryDirectory(prefix="koi-plan-")))
-        for name in ("test/runner", "tools", "bin"):
+        for name in ("test/runner", "test/harness", "tools", "bin"):
             shutil.copytree(ROOT / name, self.root / name, ignore=shutil.ignore_patterns("__pycache__"))
         shutil.copy(ROOT / ".gitignore", self.root)
         self.program("build", "true")
@@ -145,6 +145,29 @@ class PartTest(unittest.TestCase):
         self.said(0, "--seed", first)
         self.assertNotEqual(first, second)
         self.assertEqual([first, second, first], (self.root / "build/seeds").read_text().split())
+
+    def test_a_name_runs_only_its_tests_and_must_match_one(self):
+        for name in ("run", "side_by_side.py", "conftest.py", "pytest.ini"):
+            shutil.copy(ROOT / "test" / name, self.root / "test")
+        (self.root / "test/own").mkdir()
+        (self.root / "test/own/test_a.py").write_text(
+            "import unittest\nclass T(unittest.TestCase):\n"
+            "  def test_good(self): pass\n  def test_bad(self): self.fail()\n"
+            "class U:\n  def test_never_collected(self): pass\n"
+        )
+        self.commit("quick = ['test/own/*']", "run = 'false'")
+        self.assertIn("\n1 passed, 0 failed, 0 skipped\n", self.said(0, "T.test_good"))
+        self.assertIn("\n1 passed, 1 failed, 0 skipped\n", self.said(1, "own/test_a"))
+        for name in ("test_godo", "never_collected"):
+            self.assertIn(f"FAILED: no test has a name that contains {name}\n", self.said(1, name))
+        self.assertEqual([], self.results())
+
+    def test_a_name_finds_a_java_class_or_method(self):
+        self.assertEqual(
+            "named_tests core dev/koi/core/tenure/TenureTest", selection.java_step("tenure.TenureTest").run
+        )
+        self.assertIn("#anotherUserMayReadButNotOrder", selection.java_step("MayReadButNotOrder").run)
+        self.assertIsNone(selection.java_step("TenureTset"))
 
     def test_a_mistake_in_the_plan_is_named(self):
         self.commit("slow = ['test/absent/*']")

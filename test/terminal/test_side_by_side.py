@@ -93,7 +93,9 @@ class RunnerTest(unittest.TestCase):
         slow = plan.modules([pattern for step in steps for pattern in step.slow])
         every = plan.modules([f"{folder}/**/*" for folder in ("test", "bench", "clients", "tools")])
         self.assertGreater(len(every), 200)
-        self.assertEqual(every, slow)
+        for name in set(every) - set(slow):
+            self.assertIn(name, quick)
+            self.assertNotRegex((plan.ROOT / name).read_text(encoding="utf-8"), "(?i)slow\\b|ALONE")
         with_quick_tests = [name for name in every if tiers.may_have_tests(plan.ROOT / name, slow_tier=False)]
         self.assertEqual([], [name for name in with_quick_tests if name not in quick])
 
