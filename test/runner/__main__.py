@@ -65,8 +65,10 @@ def run_named(name: str, choices: list[list[plan.Part]], seed: int) -> Outcome:
         total = Outcome()
         for part in filter(None, (selection.narrow(name, part) for part in parts)):
             total = sum(execution.run_part(part, seed, in_ci=False)[0], total)
-        if total.passed or total.failed or total.skipped:
+        if total.passed or total.failed:
             return total
+        if total.skipped:
+            return total + outcome.failure(f"every test whose name contains {name} was skipped")
     return outcome.failure(f"no test has a name that contains {name}")
 
 

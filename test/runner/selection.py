@@ -24,7 +24,10 @@ def java_patterns(name: str, file: Path) -> list[str]:
     qualified = f"{package.replace('/', '.')}.{file.stem}"
     if name in qualified:
         return [f"{package}/{file.stem}"]
-    methods = JAVA_METHOD.findall(file.read_text(encoding="utf-8"))
+    parents = [file.with_stem(name) for name in re.findall(r"class \w+ extends (\w+)", source(file))]
+    methods = [
+        name for each in (file, *parents) if each.exists() for name in JAVA_METHOD.findall(source(each))
+    ]
     return [f"{package}/{file.stem}#{method}" for method in methods if name in f"{qualified}.{method}"]
 
 

@@ -153,11 +153,13 @@ class PartTest(unittest.TestCase):
         (self.root / "test/own/test_a.py").write_text(
             "import unittest\nclass T(unittest.TestCase):\n"
             "  def test_good(self): pass\n  def test_bad(self): self.fail()\n"
+            "  def test_absent(self): self.skipTest('no root')\n"
             "class U:\n  def test_never_collected(self): pass\n"
         )
         self.commit("quick = ['test/own/*']", "run = 'false'")
         self.assertIn("\n1 passed, 0 failed, 0 skipped\n", self.said(0, "T.test_good"))
-        self.assertIn("\n1 passed, 1 failed, 0 skipped\n", self.said(1, "own/test_a"))
+        self.assertIn("\n1 passed, 1 failed, 1 skipped\n", self.said(1, "own/test_a"))
+        self.assertIn("contains test_absent was skipped\n", self.said(1, "test_absent"))
         for name in ("test_godo", "never_collected"):
             self.assertIn(f"FAILED: no test has a name that contains {name}\n", self.said(1, name))
         self.assertEqual([], self.results())
@@ -167,6 +169,7 @@ class PartTest(unittest.TestCase):
             "named_tests core dev/koi/core/tenure/TenureTest", selection.java_step("tenure.TenureTest").run
         )
         self.assertIn("#anotherUserMayReadButNotOrder", selection.java_step("MayReadButNotOrder").run)
+        self.assertIn("/RealScriptsTest#", selection.java_step("theExitCodeAndTheLastFiveLines").run)
         self.assertIsNone(selection.java_step("TenureTset"))
 
     def test_a_mistake_in_the_plan_is_named(self):

@@ -15,11 +15,16 @@ JDK = "openjdk-25-jdk-headless"
 BUILD_TOOLS = f"{JDK} gcc libc6-dev python3"
 # Each package is a file of that name in the folder `installed`.
 STUBS = {
-    "apt-get": """echo "$*" >>calls; [ "$1" != install ] || for word; do : >"installed/$word"; done""",
+    "apt-get": """echo "$*" >>calls
+        case "$1 $2" in
+          "install -s") [ ! -e upgrades ] || printf 'Inst new (2)\\nInst old [1] (2)\\n' ;;
+          install*) for word; do : >"installed/$word"; done ;;
+        esac""",
+    "mktemp": "echo log",
     "apt-cache": '[ ! -e "unknown-$2" ]',
     "dpkg-query": '[ -e "installed/$3" ] && printf installed',
     "cc": "[ -e installed/gcc ]",
-    "python3": "[ -e installed/python3 ]",
+    "python3": "case $2 in *version_info*) [ -e old-python ] ;; *) [ -e installed/python3 ] ;; esac",
     "id": 'echo "$USER_ID"',
     **dict.fromkeys(("sudo", "awk", "cmp", "find", "flock", "gzip", "tar", "systemctl"), "true"),
 }
@@ -71,6 +76,30 @@ class SetUpTest(unittest.TestCase):
     def test_a_terminal_is_asked(self):
         self.assertEqual((1, False), (self.run_as(0, answer="n").returncode, self.has_called_apt()))
         self.assertEqual((0, True), (self.run_as(0, answer="").returncode, self.has_called_apt()))
+
+    def test_upgrades_are_named_and_may_be_refused(self):
+        (self.root / "upgrades").touch()
+        self.assertEqual(1, self.run_as(0, answer="y\nn").returncode)
+        self.assertIn("caller: that also upgrades old\n", self.run_as(0).stderr)
+
+    def test_mariadb_is_not_installed_beside_another_mysql(self):
+        server = subprocess.Popen(
+            [shutil.copy(shutil.which("sh"), self.root / "mysqld")], stdin=subprocess.PIPE
+        )
+        self.addCleanup(server.communicate)
+        done = self.run_as(0, "tools/set-up", "caller", "mariadb-server", "nftables")
+        self.assertEqual((0, "mariadb-server\n"), (done.returncode, done.stdout))
+        self.assertNotIn("mariadb", (self.root / "calls").read_text())
+
+    def test_the_help_installs_nothing(self):
+        for command in ("bin/demo", "bin/test"):
+            done = self.run_as(0, command, "--help")
+            self.assertEqual((0, False), (done.returncode, self.has_called_apt()))
+            self.assertIn(f"usage: {command}", done.stdout)
+
+    def test_an_old_python_is_refused_before_anything_is_installed(self):
+        (self.root / "old-python").touch()
+        self.assertEqual((1, False), (self.run_as(0).returncode, self.has_called_apt()))
 
     def test_a_user_gets_one_line_with_all_that_the_command_needs(self):
         quick = plan.load()["quick"].packages
