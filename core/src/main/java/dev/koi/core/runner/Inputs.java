@@ -1,6 +1,5 @@
 package dev.koi.core.runner;
 
-import dev.koi.core.message.Action;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.reason.RunnerReason;
 import java.util.List;
@@ -30,21 +29,16 @@ final class Inputs {
           turn.services.replaceAll((_, service) -> Demotion.takenDown(turn, service, down.confirmed()));
       case RunnerInput.SuspensionEnded _ ->
           turn.services.replaceAll((_, service) -> SuspensionRules.ended(turn, service));
-      case RunnerInput.Paused _ -> turn.services.replaceAll((_, service) -> paused(turn, service));
+      case RunnerInput.Paused _ ->
+          turn.services.replaceAll((_, service) -> SuspensionRules.paused(turn, service));
+      case RunnerInput.Excused excused ->
+          turn.services.replaceAll(
+              (_, service) -> SuspensionRules.excused(turn, service, excused.launchId()));
       case RunnerInput.Recover _ -> Faults.recoverAsked(turn);
       case RunnerInput.WatcherEnded ended -> checkNow(turn, ended.service());
       case RunnerInput.StatusDue due -> checkNow(turn, due.service());
       case RunnerInput.Recheck recheck -> recheck(turn, recheck.service());
     }
-  }
-
-  /** A check gets its time again, and is repeated because its own time-outs may have passed. */
-  private static ServiceRun paused(Turn turn, ServiceRun service) {
-    Running running = service.running();
-    return running != null && running.fate() == Running.Fate.FREE && service.phase().isUp()
-            && running.action() == Action.STATUS
-        ? service.withRunning(running.doomed(Running.Fate.DROPPED, turn.now.plus(running.given())))
-        : service;
   }
 
   private static ServiceRun diskStalled(ServiceRun service, long launchId) {

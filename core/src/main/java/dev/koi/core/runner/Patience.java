@@ -71,11 +71,15 @@ final class Patience {
     }
     Running running = service.running();
     if (running != null || isIdle(turn.goal) || turn.isHeld(service)) {
-      return running == null ? null : running.next();
+      return running == null || running.stoppedAt() != null ? null : running.next();
     }
     return switch (service.phase()) {
       case Phase.Started _, Phase.Promoted _ ->
-          turn.wantsRunning(service) && !turn.mustDemote(service) ? service.health().due() : null;
+          turn.wantsRunning(service)
+                  && !turn.mustDemote(service)
+                  && !SuspensionRules.holdsCheck(turn, service)
+              ? service.health().due()
+              : null;
       case Phase.RescueSurvey survey -> survey.ticket() == null ? survey.next() : null;
       case Phase.Unconfirmed unconfirmed -> unconfirmed.retry();
       case Phase.Stopped _ -> service.backoff().delays(turn.now) ? service.backoff().notBefore() : null;

@@ -200,7 +200,7 @@ final class Progress {
           ? service
           : service.with(new ServiceRun.Health(Phase.Answer.READY, null)).with(StartBackoff.NONE);
     }
-    if (due != null && turn.now.isBefore(due)) {
+    if ((due != null && turn.now.isBefore(due)) || SuspensionRules.holdsCheck(turn, service)) {
       return service;
     }
     boolean first =

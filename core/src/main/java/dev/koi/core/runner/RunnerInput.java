@@ -67,6 +67,9 @@ public sealed interface RunnerInput {
   /** The daemon has stood still for seconds, and with it perhaps the checks that run. */
   record Paused() implements RunnerInput {}
 
+  /** This check is about to end with a failure that does not count, however often that happens. */
+  record Excused(long launchId) implements RunnerInput {}
+
   /** The service's watcher has ended, so its status is due now. See {@link ServiceWatches}. */
   record WatcherEnded(ServiceName service) implements RunnerInput {}
 

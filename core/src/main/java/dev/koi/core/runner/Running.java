@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param killed it got its SIGKILL. It may live all the same: one that waits for a disk that hangs ends when
  *     the disk does not any more
  * @param progress what it has last reported as its progress; null if nothing, or if it is being ended
+ * @param stoppedAt since when its time stands still for a suspension; null while its time runs
  */
 record Running(
     long id,
@@ -24,14 +25,15 @@ record Running(
     Moment next,
     Fate fate,
     boolean killed,
-    @Nullable String progress) {
+    @Nullable String progress,
+    @Nullable Moment stoppedAt) {
 
   static final Duration SLOW_CHECK = Duration.ofMillis(500);
 
   private static final Duration DISK_STALL_TIMEOUT = Duration.ofSeconds(60);
 
   static Running begun(long id, Action action, Script script, Moment now, Duration given) {
-    return new Running(id, action, script, now, given, now.plus(given), Fate.FREE, false, null);
+    return new Running(id, action, script, now, given, now.plus(given), Fate.FREE, false, null, null);
   }
 
   /** Whether its outcome counts. */
@@ -45,11 +47,17 @@ record Running(
   }
 
   Running doomed(Fate doom, Moment killAt) {
-    return new Running(id, action, script, begun, given, killAt, doom, false, null);
+    return new Running(id, action, script, begun, given, killAt, doom, false, null, null);
   }
 
   Running killed(Fate doom, Moment givenUpAt) {
-    return new Running(id, action, script, begun, given, givenUpAt, doom, true, null);
+    return new Running(id, action, script, begun, given, givenUpAt, doom, true, null, null);
+  }
+
+  /** Gives it back the time for which it has stood still, and stops its time from now if {@code stopped}. */
+  Running withTimeStopped(boolean stopped, Moment now) {
+    Moment later = stoppedAt == null ? next : next.plus(now.since(stoppedAt));
+    return new Running(id, action, script, begun, given, later, fate, killed, progress, stopped ? now : null);
   }
 
   /** A start and a promote may have to recover data, and a demote to write it, for as long as that takes. */
@@ -59,7 +67,7 @@ record Running(
   }
 
   Running progressed(String text, Moment now) {
-    return new Running(id, action, script, now, given, now.plus(given), fate, killed, text);
+    return new Running(id, action, script, now, given, now.plus(given), fate, killed, text, null);
   }
 
   /** Most stalls end by themselves, and a server that waits for its disk cannot be stopped anyway. */
@@ -72,7 +80,7 @@ record Running(
   Running bounded(Moment bound) {
     boolean sooner = fate == Fate.FREE && bound.isBefore(next);
     return sooner
-        ? new Running(id, action, script, begun, bound.since(begun), bound, fate, killed, progress)
+        ? new Running(id, action, script, begun, bound.since(begun), bound, fate, killed, progress, stoppedAt)
         : this;
   }
 }

@@ -52,8 +52,13 @@ record ServiceRun(
    * @param due when it is asked again; null: at once
    * @param failures checks in a row that failed, fewer than {@code fall}
    * @param passes checks in a row that passed while it was not ready, fewer than {@code rise}
+   * @param postponed how often a suspension or a pause has put off its check since one last counted
    */
-  record Health(Phase.Answer answer, @Nullable Moment due, int failures, int passes) {
+  record Health(Phase.Answer answer, @Nullable Moment due, int failures, int passes, int postponed) {
+
+    Health(Phase.Answer answer, @Nullable Moment due, int failures, int passes) {
+      this(answer, due, failures, passes, 0);
+    }
 
     Health(Phase.Answer answer, @Nullable Moment due) {
       this(answer, due, 0, 0);
@@ -78,7 +83,7 @@ record ServiceRun(
 
   /** Its next status does not wait for the interval. */
   ServiceRun dueNow() {
-    return with(new Health(health.answer(), null, health.failures(), health.passes()));
+    return with(new Health(health.answer(), null, health.failures(), health.passes(), health.postponed()));
   }
 
   boolean isReady() {

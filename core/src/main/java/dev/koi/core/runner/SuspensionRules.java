@@ -14,6 +14,12 @@ import org.jspecify.annotations.Nullable;
 /** Whether a group's services allow a suspension, and what one does to their state. */
 public final class SuspensionRules {
 
+  /**
+   * How often in a row suspensions and pauses may put off a check. The next one counts even if it
+   * is disturbed, because a service that hangs would otherwise never be found out.
+   */
+  private static final int MAX_POSTPONEMENTS = 3;
+
   private SuspensionRules() {}
 
   /** What the guards may freeze (SAFETY S1); null if the group must be demoted instead. */
@@ -129,37 +135,105 @@ public final class SuspensionRules {
   }
 
   /**
-   * A service in each step of a suspension, and in the first one after it. No check counts, since
-   * any may depend on what is frozen. The time of a frozen script starts again, and an address is
-   * due to be promoted again.
+   * A service in each step of a suspension, and in the first one after it. A check that is under
+   * way is repeated, since it may depend on what is frozen. The time of a check or a frozen script
+   * stands still, and an address is due to be promoted again.
+   *
+   * @param begins whether this is the first step of the suspension
    */
-  static ServiceRun suspended(Turn turn, ServiceRun service) {
+  static ServiceRun suspended(Turn turn, ServiceRun service, boolean begins) {
     Phase phase = service.phase();
-    Running running = service.running();
-    boolean checks = running != null && running.action() == Action.STATUS && phase.isUp();
-    if (isUnaffected(service)) {
-      if (running != null && checks && running.fate() == Running.Fate.FREE) {
-        return checkedLater(turn, service)
-            .withRunning(running.doomed(Running.Fate.DROPPED, running.next()));
-      }
-      return turn.goal.isSuspended() ? service : checkedLater(turn, service);
+    ServiceRun next = service;
+    if (isPromotedAddress(service)
+        && (phase instanceof Phase.Promoted || phase instanceof Phase.Promoting)) {
+      next = dropScript(turn, service.with(new Phase.Started()));
+    } else if (begins && awaitsCheck(turn, service)) {
+      next = postponeCheck(turn, service);
     }
-    boolean removed =
-        isPromotedAddress(service)
-            && (phase instanceof Phase.Promoted || phase instanceof Phase.Promoting);
-    ServiceRun next = checkedLater(turn, removed ? service.with(new Phase.Started()) : service);
-    if (running == null) {
-      return next;
-    }
-    Running.Fate fate = removed || checks ? Running.Fate.DROPPED : running.fate();
-    return next.withRunning(running.doomed(fate, turn.now.plus(running.given())));
+    Running running = next.running();
+    return running == null || (isUnaffected(next) && !isChecking(next) && running.stoppedAt() == null)
+        ? next
+        : next.withRunning(running.withTimeStopped(turn.goal.isSuspended(), turn.now));
   }
 
-  private static ServiceRun checkedLater(Turn turn, ServiceRun service) {
+  /** After its machine has stood still, a check is repeated: its own time-outs may have passed. */
+  static ServiceRun paused(Turn turn, ServiceRun service) {
+    Running running = service.running();
+    return running != null && running.fate() == Running.Fate.FREE && isChecking(service)
+        ? postponeCheck(turn, service)
+        : service;
+  }
+
+  /** Repeats this check alone, so that the checks of the other services still count. */
+  static ServiceRun excused(Turn turn, ServiceRun service, long launch) {
+    Running running = service.running();
+    return running != null
+            && running.id() == launch
+            && running.fate() == Running.Fate.FREE
+            && isChecking(service)
+        ? dropScript(turn, service)
+        : service;
+  }
+
+  /**
+   * Whether a check that is due must wait. It may depend on what is frozen, or on an address that
+   * is about to return. The last check that may not be dropped still waits for that, but only once.
+   */
+  static boolean holdsCheck(Turn turn, ServiceRun service) {
+    return turn.goal.isSuspended()
+        || (service.health().postponed() <= MAX_POSTPONEMENTS
+            && !isPromotedAddress(service)
+            && turn.services.values().stream().anyMatch(each -> isReturning(turn, each)));
+  }
+
+  /** An address that waits for another service is not returning, since that may need a check. */
+  private static boolean isReturning(Turn turn, ServiceRun address) {
+    Phase phase = address.phase();
+    return isPromotedAddress(address)
+        && (phase instanceof Phase.Started || phase instanceof Phase.Promoting)
+        && !turn.isHalfPromoted()
+        && turn.promotableUnder(address) != null
+        && Order.mayPromote(turn, address);
+  }
+
+  private static boolean isChecking(ServiceRun service) {
+    Running running = service.running();
+    return running != null && running.action() == Action.STATUS && service.phase().isUp();
+  }
+
+  /** Whether a check is due, or runs and would count. */
+  private static boolean awaitsCheck(Turn turn, ServiceRun service) {
+    Running running = service.running();
+    if (running != null) {
+      return isChecking(service) && running.fate() != Running.Fate.DROPPED;
+    }
+    Moment due = service.health().due();
+    return service.phase().isUp()
+        && service.script(Action.STATUS) != null
+        && (due == null || !turn.now.isBefore(due));
+  }
+
+  /** The check stays due, so it begins again as soon as it may. */
+  private static ServiceRun postponeCheck(Turn turn, ServiceRun service) {
     ServiceRun.Health health = service.health();
-    Moment due = StatusRule.nextCheck(turn, service);
-    return service.with(
-        new ServiceRun.Health(health.answer(), due, health.failures(), health.passes()));
+    return isChecking(service) && health.postponed() >= MAX_POSTPONEMENTS
+        ? service
+        : dropScript(turn, service)
+            .with(
+                new ServiceRun.Health(
+                    health.answer(),
+                    health.due(),
+                    health.failures(),
+                    health.passes(),
+                    health.postponed() + 1));
+  }
+
+  /** It gets its time once more, because it may have stood still before koi learned of that. */
+  private static ServiceRun dropScript(Turn turn, ServiceRun service) {
+    Running running = service.running();
+    return running == null || running.fate() == Running.Fate.DROPPED
+        ? service
+        : service.withRunning(running.doomed(Running.Fate.DROPPED, turn.now.plus(running.given())));
   }
 
   /** The guards spare this service's tree, so its script is killed here. */

@@ -67,7 +67,7 @@ final class Turn {
 
   RunnerStep run(RunnerInput input) {
     if (wasSuspended || goal.isSuspended()) {
-      services.replaceAll((_, service) -> SuspensionRules.suspended(this, service));
+      services.replaceAll((_, service) -> SuspensionRules.suspended(this, service, !wasSuspended));
     }
     Inputs.apply(this, input);
     hurry();

@@ -8,6 +8,8 @@ import dev.koi.core.message.Action;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServiceType;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -25,6 +27,21 @@ class SuspensionRulesTest {
                   new ServiceOptions.Replicated(1, false).asDatabase()));
   private static final ServiceSpec PROXY =
       Stage.spec("proxy", null, Map.of(Action.STATUS, "1", Action.STOP, "1"), false);
+  private static final ServiceSpec ADDRESS =
+      Stage.spec("vip", null, Map.of(), false)
+          .with(
+              new ServiceOptions(
+                  new ServiceType.Vip("192.0.2.10", null, null),
+                  null,
+                  Map.of(),
+                  null,
+                  Map.of(),
+                  null,
+                  1,
+                  1,
+                  null,
+                  List.of()))
+          .adapted(false, "");
 
   private final Stage stage = new Stage();
 
@@ -46,6 +63,14 @@ class SuspensionRulesTest {
   private RunnerStep pass(long millis) {
     stage.millis += millis;
     return stage.step(new RunnerInput.Tick());
+  }
+
+  /** Suspends the group for this long, and returns the step in which it resumes. */
+  private RunnerStep suspend(long millis) {
+    stage.goal = new Goal.Master(EPOCH, false, true);
+    pass(0);
+    stage.goal = new Goal.Master(EPOCH, true);
+    return pass(millis);
   }
 
   @Test
@@ -85,17 +110,17 @@ class SuspensionRulesTest {
     assertThat(pass(600_000).actions()).isEmpty();
     end(stage.running("db", Action.STATUS), 1);
     assertThat(stage.state.isMaster()).isTrue();
-    pass(10_000);
     assertThat(stage.running("db", Action.STATUS)).isNotNull();
   }
 
   @Test
-  void aServiceOnEveryNodeIsCheckedMeanwhileAndIsNotStoppedAfterwards() {
+  void aServiceOnEveryNodeDoesNotFailMeanwhileAndIsNotStoppedAfterwards() {
     promote(DATABASE, PROXY);
-    stage.goal = new Goal.Master(EPOCH, false, true);
     pass(10_000);
-    assertThat(stage.running("db", Action.STATUS)).isNull();
+    stage.goal = new Goal.Master(EPOCH, false, true);
     end(stage.running("proxy", Action.STATUS), 1);
+    assertThat(stage.running("proxy", Action.STATUS)).isNull();
+    assertThat(stage.state.wake()).isNull();
     assertThat(stage.state.failed()).isFalse();
     stage.goal = new Goal.Up();
     stage.step(new RunnerInput.SuspensionEnded());
@@ -122,12 +147,103 @@ class SuspensionRulesTest {
   }
 
   @Test
-  void aProxyIsNotCheckedBeforeTheAddressesCanBeBack() {
+  void suspensionsDoNotMoveTheNextCheck() {
     promote(DATABASE, PROXY);
-    stage.goal = new Goal.Master(EPOCH, false, true);
-    pass(1);
-    stage.goal = new Goal.Master(EPOCH, true);
-    pass(10_000);
+    pass(7_000);
+    suspend(1_000);
+    assertThat(stage.running).isEmpty();
+    pass(2_000);
+    assertThat(stage.running("db", Action.STATUS)).isNotNull();
+    end(stage.running("proxy", Action.STATUS), 1);
+    assertThat(stage.state.failed()).isTrue();
+  }
+
+  @Test
+  void anOverdueCheckRunsAsSoonAsTheAddressesAreBack() {
+    promote(PROXY, ADDRESS);
+    suspend(10_000);
     assertThat(stage.running("proxy", Action.STATUS)).isNull();
+    assertThat(stage.state.wake()).isEqualTo(stage.now().plus(Duration.ofSeconds(30)));
+    end(stage.running("vip", Action.PROMOTE), 0);
+    assertThat(stage.running("proxy", Action.STATUS)).isNotNull();
+  }
+
+  @Test
+  void aCheckDoesNotWaitForEverForAnAddressThatEachSuspensionRemovesAgain() {
+    promote(PROXY, ADDRESS);
+    suspend(10_000);
+    for (int i = 0; i < 4; i++) {
+      assertThat(stage.running("proxy", Action.STATUS)).isNull();
+      suspend(1_000);
+      end(stage.running("vip", Action.PROMOTE), 0);
+    }
+    assertThat(stage.running("proxy", Action.STATUS)).isNotNull();
+  }
+
+  @Test
+  void theFourthCheckInARowThatIsDisturbedCounts() {
+    promote(PROXY);
+    pass(10_000);
+    for (int i = 0; i < 4; i++) {
+      assertThat(stage.state.failed()).isFalse();
+      suspend(1_000);
+      end(stage.running("proxy", Action.STATUS), 1);
+    }
+    assertThat(stage.state.failed()).isTrue();
+  }
+
+  @Test
+  void pausesOfTheMachineHaveTheSameLimit() {
+    promote(PROXY);
+    pass(10_000);
+    for (int i = 0; i < 4; i++) {
+      assertThat(stage.state.failed()).isFalse();
+      stage.step(new RunnerInput.Paused());
+      end(stage.running("proxy", Action.STATUS), 1);
+    }
+    assertThat(stage.state.failed()).isTrue();
+  }
+
+  @Test
+  void anExcusedCheckIsRepeatedWithoutALimitAndDropsNoOther() {
+    promote(DATABASE, PROXY);
+    pass(10_000);
+    for (int i = 0; i < 10; i++) {
+      RunnerAction.Launch check = stage.running("proxy", Action.STATUS);
+      stage.step(new RunnerInput.Excused(check.id()));
+      end(check, 1);
+    }
+    assertThat(stage.state.failed()).isFalse();
+    end(stage.running("db", Action.STATUS), 1);
+    assertThat(stage.state.failed()).isTrue();
+  }
+
+  @Test
+  void aCheckThatCountsRenewsTheLimit() {
+    promote(PROXY);
+    for (int i = 0; i < 10; i++) {
+      pass(10_000);
+      suspend(1_000);
+      end(stage.running("proxy", Action.STATUS), 1);
+      end(stage.running("proxy", Action.STATUS), 0);
+    }
+    assertThat(stage.state.isMaster()).isTrue();
+  }
+
+  @Test
+  void aDatabaseThatHangsFailsAfterFourTimeOutsOfRunningTime() {
+    promote(DATABASE);
+    pass(10_000);
+    long ran = 0;
+    while (!stage.state.failed() && ran < 3_600_000) {
+      suspend(20_000);
+      ran += 5_000;
+      for (RunnerAction action : pass(5_000).actions()) {
+        if (action instanceof RunnerAction.Kill || action instanceof RunnerAction.Terminate) {
+          end(stage.running("db", Action.STATUS), 1);
+        }
+      }
+    }
+    assertThat(ran).isEqualTo(4 * 120_000);
   }
 }

@@ -602,7 +602,7 @@ final class GroupWorker implements WorkerState {
       boolean answers = shown.ending().equals(new Ending.Exited(0)); // such as a position
       replica().ended(end.launch(), answers ? end.report() : shown, now);
       if (shown.ending().equals(new Ending.Exited(1)) && suspension.excusesFailure(end.launch())) {
-        repeatChecks(now);
+        feed(new RunnerInput.Excused(end.launch()), now);
       }
       feed(new RunnerInput.Ended(end.launch(), shown), now);
     }
