@@ -20,7 +20,7 @@ RELEASES = {
     5: (debian.LEVEL_5_RELEASE, "KOI_RELEASE_5"),
     6: (debian.LAST_RELEASE, "KOI_RELEASE_6"),
 }
-CURRENT_LEVEL = 6  # the highest that this checkout supports
+CURRENT_LEVEL = 7  # the highest that this checkout supports
 
 # A handover starts a JVM within the lease, and these tests assert that nothing moves.
 HANDOVER_LEASE = """\

@@ -217,7 +217,9 @@ record Shape(
     /** Good and bad revisions of the cluster definition are rolled out and taken back. */
     ROLLOUTS,
     /** Masters are suspended, and then resume or are replaced. */
-    SUSPENSIONS;
+    SUSPENSIONS,
+    /** Some faults stay for good, and the healthy part of the cluster must go on. */
+    PROGRESS;
 
     /** As people write it. */
     String word() {
@@ -256,6 +258,7 @@ record Shape(
       case HANDOVERS -> HandoverPlay.shape(chance);
       case ROLLOUTS -> RolloutShape.draw(chance);
       case SUSPENSIONS -> SuspensionShape.draw(chance);
+      case PROGRESS -> ProgressPlay.shape(chance);
     };
   }
 

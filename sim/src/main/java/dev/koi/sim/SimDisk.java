@@ -6,6 +6,7 @@ import dev.koi.node.port.HistoryFile;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -26,6 +27,7 @@ final class SimDisk {
   private final HistoryFile delays = new Kept();
   private long busyUntil;
   private boolean slow;
+  private boolean stalled;
   private boolean bad;
 
   SimDisk(Scene scene, int node, Chance chance) {
@@ -89,6 +91,15 @@ final class SimDisk {
     slow = nowSlow;
   }
 
+  /** Nothing ends meanwhile. */
+  void stall(boolean nowStalled) {
+    boolean ends = stalled && !nowStalled;
+    stalled = nowStalled;
+    if (ends) {
+      List.copyOf(underWay).forEach(this::end);
+    }
+  }
+
   void bad(boolean nowBad) {
     bad = nowBad;
   }
@@ -112,7 +123,7 @@ final class SimDisk {
   }
 
   private void end(Save save) {
-    if (underWay.peek() != save) {
+    if (stalled || underWay.peek() != save) {
       return;
     }
     underWay.remove();

@@ -8,6 +8,7 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Ledger;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.UUID;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -29,6 +30,7 @@ final class SimLedger {
   private Ledger.Origin origin = Ledger.Origin.NONE;
   private long busyUntil;
   private boolean slow;
+  private boolean stalled;
   private boolean bad;
   private boolean spoilt;
 
@@ -67,6 +69,15 @@ final class SimLedger {
 
   void slow(boolean nowSlow) {
     slow = nowSlow;
+  }
+
+  /** Nothing ends meanwhile. */
+  void stall(boolean nowStalled) {
+    boolean ends = stalled && !nowStalled;
+    stalled = nowStalled;
+    if (ends) {
+      List.copyOf(underWay).forEach(this::end);
+    }
   }
 
   void bad(boolean nowBad) {
@@ -108,7 +119,7 @@ final class SimLedger {
   }
 
   private void end(Work work) {
-    if (underWay.peek() != work || spoilt) {
+    if (stalled || underWay.peek() != work || spoilt) {
       return;
     }
     underWay.remove();

@@ -113,6 +113,11 @@ final class SimNode {
     ledger.slow(slow);
   }
 
+  void stallDisks(boolean stalled) {
+    disk.stall(stalled);
+    ledger.stall(stalled);
+  }
+
   void badDisks(boolean bad) {
     disk.bad(bad);
     ledger.bad(bad);

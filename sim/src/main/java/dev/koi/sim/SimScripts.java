@@ -114,6 +114,10 @@ final class SimScripts {
         && flat.stream().filter(SimService::isPromotable).allMatch(SimService::isPromoted);
   }
 
+  List<SimService> services() {
+    return List.copyOf(services);
+  }
+
   boolean isServiceRunning(String service) {
     return services.stream()
         .anyMatch(s -> s.isStarted() && !s.isFrozen() && s.spec().name().text().equals(service));

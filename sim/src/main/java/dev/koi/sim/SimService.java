@@ -44,6 +44,11 @@ final class SimService {
   private Oracle.@Nullable Master master;
   private GroupName group;
 
+  /** When it was last started or checked, plus the time for which it was frozen since. */
+  private long checked;
+
+  private long frozenSince;
+
   SimService(Scene scene, String node, Shape.Service shape, GroupName group, String folder) {
     this.group = group;
     this.scene = scene;
@@ -125,11 +130,18 @@ final class SimService {
     return frozen;
   }
 
+  /** How long it has run since {@code status} last did. */
+  long uncheckedFor() {
+    return started && !frozen && !isAddress() ? scene.now() - checked : 0;
+  }
+
   /** A tree was frozen or thawed. */
   void updateFrozen(Predicate<SimProcess> isFrozen) {
     boolean was = frozen;
     frozen =
         shape.carrier() != Shape.Carrier.NONE && !carriers.isEmpty() && carriers.stream().allMatch(isFrozen);
+    frozenSince = frozen && !was ? scene.now() : frozenSince;
+    checked += was && !frozen ? scene.now() - Math.max(checked, frozenSince) : 0;
     if (master != null && frozen && !was) {
       scene.oracle().demoted(scene.now(), group, master);
     } else if (master != null && was && !frozen) {
@@ -198,6 +210,7 @@ final class SimService {
 
   /** A script of it ended by itself, with 0. */
   void succeeds(Action action) {
+    checked = action == Action.START || action == Action.STATUS ? scene.now() : checked;
     switch (action) {
       case START -> started = true;
       case STOP -> {

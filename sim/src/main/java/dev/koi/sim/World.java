@@ -64,6 +64,10 @@ final class World {
       play = new SuspensionPlay(scene, stage, chance.fork());
       return;
     }
+    if (scenario == Shape.Scenario.PROGRESS) {
+      play = new ProgressPlay(scene, stage, chaos, chance.fork());
+      return;
+    }
     if (scenario == Shape.Scenario.GATEWAY) {
       play = new GatewayPlay(scene, stage, chance.fork());
       return;

@@ -108,8 +108,14 @@ public final class FeatureLevel {
   /** The cluster's maintenance may end by itself. */
   public static final int TIMED_MAINTENANCE = 6;
 
+  /** Electors pass on the datagrams of nodes whose direct path is broken. */
+  public static final int RELAYS = 7;
+
+  /** A master that keeps being suspended reports that, and is replaced. */
+  public static final int UNSTEADY_MASTERS = 7;
+
   /** The highest level that this program supports. */
-  public static final int SUPPORTED = 6;
+  public static final int SUPPORTED = 7;
 
   /** Every node gives its problems a code. Nothing that is stored depends on it. */
   public static final int PROBLEM_CODES = 5;

@@ -55,6 +55,7 @@ public final class Candidates {
           Fitness.Lacks _,
           Fitness.CannotDemote _,
           Fitness.NotTaken _,
+          Fitness.Unsteady _,
           Fitness.GuardsLate _ ->
           true;
       case Fitness.ClockApart _,
@@ -193,6 +194,9 @@ public final class Candidates {
     Duration missed = withdrawn == null ? memory : situation.now().since(withdrawn);
     if (missed.compareTo(memory) < 0) {
       return new Fitness.NotTaken(missed, memory);
+    }
+    if (UnsteadyMaster.problem(peer, name) != null) {
+      return new Fitness.Unsteady();
     }
     if (group.has(ServiceProblem.Impact.CANNOT_DEMOTE)) {
       return new Fitness.CannotDemote();

@@ -399,6 +399,8 @@ public final class Elector {
         if (!next.isLike(set)) {
           reasons.add(new ElectorReason.ReplicasChanged(name, set, next));
         }
+      } else if (group.target() == null && rules.isMasterCutOff(set) && !isContested(name, holder)) {
+        relocate(name, group, holder, new Relocation.CutOff());
       }
     }
   }
@@ -545,10 +547,17 @@ public final class Elector {
         : new Relocation.NotARunner();
   }
 
-  /** Moves that nobody ordered: away from late guards (G6) or failing checks, and the failback. */
+  /** Moves that nobody ordered: after suspensions (L5), late guards (G6) or failed checks; the failback. */
   private void improve(GroupName name, GroupState group, Desk desk) {
     Peer holder = at.heard().peer(desk.holder());
     if (holder == null) {
+      return;
+    }
+    List<NodeId> steady = UnsteadyMaster.successors(at, name, holder);
+    if (!steady.isEmpty() && !isContested(name, holder.id())) {
+      if (isPrepared(name, holder.id(), steady, true) || UnsteadyMaster.stopsPreparing(at, preparation)) {
+        relocate(name, group, holder.id(), new Relocation.Unsteady());
+      }
       return;
     }
     GroupSpec spec = at.agreed().spec().group(name);

@@ -255,10 +255,7 @@ public final class Forecast {
   /** The leader has already waited for every answer that may still come. */
   private void endWaits(GroupName name) {
     SortedMap<GroupName, ReplicaTimers> timers = new TreeMap<>();
-    timers.put(
-        name,
-        new ReplicaTimers(
-            at.now().minus(Succession.WAIT_FOR_MOVE), PersistentMap.empty(), null, null));
+    timers.put(name, ReplicaTimers.ofVacancy(at.now().minus(Succession.WAIT_FOR_MOVE)));
     Leadership next =
         at.leadership()
             .decided(

@@ -4,6 +4,7 @@ import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
+import dev.koi.core.heard.BrokenPaths;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
@@ -25,6 +26,7 @@ import dev.koi.core.replication.Survey;
 import dev.koi.core.replication.UnverifiedSets;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
@@ -72,6 +74,7 @@ public final class GroupReplicas {
     GroupSpec spec = agreed.spec().group(name);
     SortedMap<Replica, ReplicaReport> reports = new TreeMap<>();
     SortedSet<Replica> others = new TreeSet<>();
+    List<Peer> reporting = new ArrayList<>();
     for (Peer peer : all.fresh(now, patience)) {
       Replica node = replica(peer);
       ReplicaReport report = report(peer, name);
@@ -80,6 +83,7 @@ public final class GroupReplicas {
           spec == null || spec.allows(node.name()) || (set != null && set.members().contains(node));
       if (report != null && counts) {
         reports.put(node, report);
+        reporting.add(peer);
       } else {
         others.add(node);
       }
@@ -87,8 +91,32 @@ public final class GroupReplicas {
     if (set == null && reports.isEmpty()) {
       return null;
     }
-    HeardReplicas heard = new HeardReplicas(reports, others, zones(agreed, all));
+    HeardReplicas heard = new HeardReplicas(reports, others, zones(agreed, all), broken(reporting));
     return new GroupReplicas(name, agreed, all, heard, now);
+  }
+
+  private static SortedMap<Replica, Set<Replica>> broken(List<Peer> replicas) {
+    SortedMap<Replica, Set<Replica>> broken = new TreeMap<>();
+    for (Peer one : replicas) {
+      for (Peer other : replicas) {
+        if (BrokenPaths.isBroken(one, other)) {
+          broken.computeIfAbsent(replica(one), _ -> new TreeSet<>()).add(replica(other));
+        }
+      }
+    }
+    return broken;
+  }
+
+  /**
+   * Whether the node has followed the set's master, and may have every write that was acknowledged.
+   */
+  static boolean hasFollowed(Peer peer, GroupName name, ReplicaSet set) {
+    ReplicaReport report = report(peer, name);
+    return report != null
+        && !report.wiped()
+        && report.lineage().equals(set.epoch())
+        && set.members().contains(replica(peer))
+        && (set.required() > 0 || report.follows(set.epoch()));
   }
 
   private static SortedMap<Replica, ZoneName> zones(Agreed agreed, Heard all) {

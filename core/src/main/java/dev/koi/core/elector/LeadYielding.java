@@ -1,10 +1,13 @@
 package dev.koi.core.elector;
 
 import dev.koi.core.heard.Peer;
+import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +18,13 @@ public final class LeadYielding {
 
   /** Longer than a transfer may take with any profile. */
   private static final Duration RETRY = Duration.ofSeconds(2);
+
+  /** A daemon that was given the lead twice within this time is not given it for as long. */
+  private static final Duration REST = Duration.ofMinutes(10);
+
+  private record Passed(Incarnation run, Moment at, boolean again) {}
+
+  private final SortedMap<NodeId, Passed> passed = new TreeMap<>();
 
   /** The former leader, which may be stopping, or the target of a transfer that has failed. */
   private @Nullable NodeId lastChoice;
@@ -43,7 +53,8 @@ public final class LeadYielding {
     Peer chosen = null;
     for (Peer peer : runners) {
       boolean preferred = chosen == null || chosen.id().equals(lastChoice);
-      boolean able = isReady.test(peer) && !at.agreed().isBeingFenced(peer.id());
+      boolean able =
+          isReady.test(peer) && !at.agreed().isBeingFenced(peer.id()) && isSteady(peer, at.now());
       if (preferred && able && hearsAll(peer, runners)) {
         chosen = peer;
       }
@@ -51,8 +62,23 @@ public final class LeadYielding {
     if (chosen != null) {
       lastChoice = chosen.id();
       tried = at.now();
+      Incarnation run = chosen.card().incarnation();
+      Passed before = passed.get(chosen.id());
+      boolean again =
+          before != null && before.run.equals(run) && at.now().since(before.at).compareTo(REST) < 0;
+      passed.put(chosen.id(), new Passed(run, at.now(), again));
     }
     return chosen;
+  }
+
+  /** A node that flaps would lose the lead again and again, with an election each time. */
+  private boolean isSteady(Peer peer, Moment now) {
+    Passed last = passed.get(peer.id());
+    return !peer.health().unsteady()
+        && !(last != null
+            && last.again
+            && last.run.equals(peer.card().incarnation())
+            && now.since(last.at).compareTo(REST) < 0);
   }
 
   /**

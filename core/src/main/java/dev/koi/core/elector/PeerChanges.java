@@ -4,6 +4,7 @@ import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Safeguards;
 import dev.koi.core.message.GroupReport;
+import dev.koi.core.message.NodeHealth;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
@@ -48,6 +49,7 @@ final class PeerChanges {
       @Nullable UUID store,
       OtherBackend backend,
       Safeguards guards,
+      NodeHealth health,
       boolean clockApart,
       int echoes) {
 
@@ -66,6 +68,7 @@ final class PeerChanges {
           && name.equals(other.name)
           && Objects.equals(zone, other.zone)
           && guards.equals(other.guards)
+          && health.decidesLike(other.health)
           && Objects.equals(store, other.store);
     }
   }
@@ -188,6 +191,7 @@ final class PeerChanges {
         peer.home(),
         OtherBackend.of(at, peer),
         peer.guards(),
+        peer.health(),
         peer.tempo().isApart(),
         echoes);
   }

@@ -36,6 +36,7 @@ final class Placement {
           new Health(Fitness.Differs.class, Preference.ALL_DIFFER),
           new Health(Fitness.Lacks.class, Preference.ALL_LACK),
           new Health(Fitness.CannotDemote.class, Preference.ALL_CANNOT_DEMOTE),
+          new Health(Fitness.Unsteady.class, Preference.ALL_UNSTEADY),
           new Health(Fitness.NotTaken.class, Preference.NOBODY_TAKES),
           new Health(Fitness.GuardsLate.class, Preference.ALL_LATE));
 
@@ -120,6 +121,7 @@ final class Placement {
         Comparator.comparingInt(Ranked::health)
             .thenComparing(Ranked::failedLately)
             .thenComparing(r -> isUnusable(group, r.peer()))
+            .thenComparing(r -> r.peer().health().unsteady())
             .thenComparingInt(Ranked::checks)
             .thenComparingInt(Ranked::preference)
             .thenComparingInt(Ranked::masters)

@@ -2,7 +2,6 @@ package dev.koi.core.elector;
 
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupState;
-import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
@@ -14,6 +13,7 @@ import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.replication.Blocker;
 import dev.koi.core.replication.Condition;
 import dev.koi.core.replication.DrainedStandbys;
+import dev.koi.core.replication.HeardReplicas;
 import dev.koi.core.replication.LagLimit;
 import dev.koi.core.replication.PassedOver;
 import dev.koi.core.replication.Replica;
@@ -52,6 +52,7 @@ final class ReplicaRules {
   private @Nullable Moment recheck;
   private @Nullable PassedOver passedOver;
   private boolean awaitsPositions;
+  private boolean waitsForStandby;
 
   ReplicaRules(Situation at, GroupName name, GroupReplicas replicas) {
     this.at = at;
@@ -89,10 +90,13 @@ final class ReplicaRules {
         candidates.add(node);
       }
       if (fitness.fitnessApartFromData(peer, name) instanceof Fitness.NotTaken
-          || placement.isUnprepared(name, peer)) {
+          || placement.isUnprepared(name, peer)
+          || UnsteadyMaster.problem(peer, name) != null
+          || (replicas.heard().broken().containsKey(node)
+              && replicas.heard().lacksStandbys(node))) {
         lastResort.add(node);
       }
-      if (losesNothing && Placement.isUnusable(name, peer)) {
+      if (losesNothing && (Placement.isUnusable(name, peer) || peer.health().unsteady())) {
         unusable.add(node);
       }
     }
@@ -130,9 +134,7 @@ final class ReplicaRules {
             group.acceptsLoss(),
             replicas.lagLimit(),
             distant());
-    timers =
-        new ReplicaTimers(
-            succession.isDecidable() ? since : null, PersistentMap.empty(), null, null);
+    timers = ReplicaTimers.ofVacancy(succession.isDecidable() ? since : null);
     Succession.Outcome outcome = succession.decide(at.now().since(since));
     passedOver = outcome instanceof Succession.Grant grant ? succession.passedOver(grant) : null;
     if (outcome instanceof Succession.Wait wait && wait.limit() != null) {
@@ -204,13 +206,23 @@ final class ReplicaRules {
   @Nullable ReplicaSet nextSet(ReplicaSet set) {
     SortedMap<Replica, Moment> unusable = new TreeMap<>();
     Set<Replica> overdue = new TreeSet<>();
-    boolean counts = set.promoted() && !isInterrupted(set.master());
-    for (Replica node : set.sync().standbys()) {
-      Duration grace = SetChanges.grace(replicas.heard().standby(node, set.epoch()));
-      if (grace != null && counts) {
-        Moment since = timers.unusable().getOrDefault(node, graceBegins());
-        unusable.put(node, since);
-        Moment due = since.plus(grace);
+    boolean counts = !isInterrupted(set.master());
+    SortedMap<Replica, StandbyOutage> outages = new TreeMap<>();
+    for (Replica node : set.promoted() ? set.sync().standbys() : Set.<Replica>of()) {
+      Condition standby = replicas.heard().standby(node, set.epoch());
+      StandbyOutage outage = StandbyOutage.next(timers.outages().get(node), standby, at.now());
+      if (outage == null) {
+        continue;
+      }
+      outages.put(node, outage);
+      Duration grace = SetChanges.grace(standby);
+      if (grace != null) {
+        Moment due = outage.limit(standby);
+        if (counts) {
+          Moment since = timers.unusable().getOrDefault(node, graceBegins());
+          unusable.put(node, since);
+          due = due.min(since.plus(grace));
+        }
         if (at.now().isBefore(due)) {
           recheck = recheck == null ? due : recheck.min(due);
         } else {
@@ -218,9 +230,10 @@ final class ReplicaRules {
         }
       }
     }
+    waitsForStandby = !overdue.isEmpty();
     Moment silent =
         isSilent(set.master()) ? Objects.requireNonNullElse(timers.masterSilent(), at.now()) : null;
-    timers = new ReplicaTimers(null, unusable, timers.recorded(), silent);
+    timers = new ReplicaTimers(null, unusable, timers.recorded(), silent, outages);
     Set<NodeId> drainedNodes = at.agreed().spec().drained();
     ZoneStandbys zones = ZoneStandbys.of(set.master(), replicas.heard());
     ZoneStandbys.Exclusion local =
@@ -233,6 +246,24 @@ final class ReplicaRules {
     awaitsPositions =
         step.awaitsPositions() || drained.awaitsPositions() || local.awaitsPositions();
     return step.next() == null && set.lagLimit() != null ? recordPosition(set) : step.next();
+  }
+
+  /**
+   * After {@link #nextSet}: whether writes wait only because of the master's broken paths, and a
+   * standby could take them (SAFETY L2).
+   */
+  boolean isMasterCutOff(ReplicaSet set) {
+    HeardReplicas heard = replicas.heard();
+    Candidates candidates = new Candidates(at);
+    return waitsForStandby
+        && heard.broken().containsKey(set.master())
+        && heard.lacksStandbys(set.master())
+        && at.heard().reporting(name).stream()
+            .anyMatch(
+                peer ->
+                    GroupReplicas.hasFollowed(peer, name, set)
+                        && candidates.mayServeOnceVacant(peer, name, true)
+                        && !heard.lacksStandbys(GroupReplicas.replica(peer)));
   }
 
   /** Whether a standby may be unusable only because its master is or was away (SAFETY S7). */
@@ -264,7 +295,9 @@ final class ReplicaRules {
     ReplicaSet next = null;
     if (!at.now().isBefore(due)) {
       next = SetChanges.recorded(set, replicas.heard());
-      timers = new ReplicaTimers(null, timers.unusable(), at.now(), timers.masterSilent());
+      timers =
+          new ReplicaTimers(
+              null, timers.unusable(), at.now(), timers.masterSilent(), timers.outages());
       due = at.now().plus(LagLimit.RECORD_INTERVAL);
     }
     recheck = recheck == null ? due : recheck.min(due);

@@ -16,16 +16,23 @@ import org.jspecify.annotations.Nullable;
  * @param recorded when the position of an asynchronous master was last committed; null if it was
  *     not
  * @param masterSilent since when the master has not been heard; null while it is
+ * @param outages of the standbys that are not usable, or were not a moment ago
  */
 public record ReplicaTimers(
     @Nullable Moment decidable,
     SortedMap<Replica, Moment> unusable,
     @Nullable Moment recorded,
-    @Nullable Moment masterSilent) {
+    @Nullable Moment masterSilent,
+    SortedMap<Replica, StandbyOutage> outages) {
 
-  static final ReplicaTimers NONE = new ReplicaTimers(null, PersistentMap.empty(), null, null);
+  static final ReplicaTimers NONE = ofVacancy(null);
 
   public ReplicaTimers {
     unusable = Collections.unmodifiableSortedMap(new TreeMap<>(unusable));
+    outages = Collections.unmodifiableSortedMap(new TreeMap<>(outages));
+  }
+
+  static ReplicaTimers ofVacancy(@Nullable Moment decidable) {
+    return new ReplicaTimers(decidable, PersistentMap.empty(), null, null, PersistentMap.empty());
   }
 }

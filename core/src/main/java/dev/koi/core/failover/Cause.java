@@ -11,6 +11,9 @@ public enum Cause {
   SERVICE_FAILED("service-failed", false, "A service failed on %s"),
   GUARDS_LATE("guards-late", false, "The guards on %s ran late, and those of another node did not"),
   RANKING_CHECK("ranking-check", false, "Another node was better than %s"),
+  SUSPENSIONS("suspensions", false, "%s was suspended five times within a minute"),
+  STANDBYS_UNREACHED(
+      "standbys-unreached", false, "%s could not reach the standbys that its writes need"),
   UNKNOWN("unknown", false, "%s gave the group up; its log says why"),
   MOVE("move", true, "The group was moved away from %s by an order"),
   DRAIN("drain", true, "%s was drained"),

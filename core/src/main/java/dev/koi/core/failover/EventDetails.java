@@ -65,6 +65,8 @@ public final class EventDetails {
         case Relocation.Drained _ -> Cause.DRAIN.word();
         case Relocation.Failback _ -> Cause.FAILBACK.word();
         case Relocation.Outranked _ -> Cause.RANKING_CHECK.word();
+        case Relocation.Unsteady _ -> Cause.SUSPENSIONS.word();
+        case Relocation.CutOff _ -> Cause.STANDBYS_UNREACHED.word();
         case Relocation.ScopeChanged _, Relocation.Replicated _, Relocation.NotARunner _ ->
             Cause.SETTINGS.word();
       };

@@ -588,6 +588,8 @@ public final class FailoverAssembly {
           SERVICE_FAILED,
           GUARDS_LATE,
           RANKING_CHECK,
+          SUSPENSIONS,
+          STANDBYS_UNREACHED,
           UNKNOWN ->
           false;
     };

@@ -6,6 +6,7 @@ import dev.koi.core.message.Claim;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.message.Message.Report;
+import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.Promise;
 import dev.koi.core.message.Seat;
 import dev.koi.core.name.GroupName;
@@ -138,6 +139,11 @@ public record Peer(
   /** How its guards are, as far as it has said. */
   public Safeguards guards() {
     return report == null ? Safeguards.NONE : report.guards();
+  }
+
+  /** Its own problems, as far as it has said. */
+  public NodeHealth health() {
+    return report == null ? NodeHealth.NONE : report.health();
   }
 
   /** Its promise for a group, null if it made none since it started. */

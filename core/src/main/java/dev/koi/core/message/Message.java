@@ -215,7 +215,10 @@ public sealed interface Message {
 
     /** Whether all that anybody decides by is as it was before; null: nothing was. */
     public boolean decidesLike(@Nullable Report before) {
-      if (before == null || !guards.equals(before.guards) || groups.size() != before.groups.size()) {
+      if (before == null
+          || !guards.equals(before.guards)
+          || !health.decidesLike(before.health)
+          || groups.size() != before.groups.size()) {
         return false;
       }
       for (int i = 0; i < groups.size(); i++) {

@@ -25,6 +25,11 @@ public enum ProblemKind {
       "A node's probe cannot use the master's service in the way that a client does."
           + " It is critical if every standby finds that.",
       "Check the firewalls and the service. `koi move GROUP NODE` tries another master."),
+  MASTER_UNSTEADY(
+      WARNING,
+      "The node was suspended five times within a minute as master. koi moves the group if another"
+          + " node was steady. After a minute it is a notice.",
+      "Check the node's network and its load, with `koi doctor`."),
   POOLER_UNUSABLE(
       WARNING,
       "A node's probe does not reach the database's master through the pooler of another node.",
@@ -99,6 +104,11 @@ public enum ProblemKind {
       WARNING,
       "The node is heard, but it receives nothing.",
       "Let UDP in to `node.port` in its firewall and in the network."),
+  PATH_BROKEN(
+      WARNING,
+      "Two nodes hear each other only through a third one. koi works, but replication and clients"
+          + " cannot use that path.",
+      "Check the network and the firewalls between the two, in both directions."),
   NODE_STARTING(
       WARNING,
       "The node has just started, and does not count for a lease or a failover yet.",

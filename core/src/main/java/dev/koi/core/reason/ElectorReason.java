@@ -118,6 +118,12 @@ public sealed interface ElectorReason extends Reason {
     /** It has got a replicated service since it was granted. */
     record Replicated() implements Relocation {}
 
+    /** The holder keeps being suspended, and another node was steady. */
+    record Unsteady() implements Relocation {}
+
+    /** Writes wait for standbys to which the holder has no path. */
+    record CutOff() implements Relocation {}
+
     /** The holder is no longer among its runners. */
     record NotARunner() implements Relocation {}
 
@@ -151,6 +157,8 @@ public sealed interface ElectorReason extends Reason {
     NOBODY_TAKES,
     /** Its guards are late, and so are those of all others. */
     ALL_LATE,
+    /** It was suspended repeatedly as master, but there is no better candidate. */
+    ALL_UNSTEADY,
     /** It lacks a service that others have, but nobody else is left. */
     ALL_LACK,
     /** Its demote script cannot be run, but nobody else is left. */
@@ -172,6 +180,9 @@ public sealed interface ElectorReason extends Reason {
 
     /** It may if the guards of all others are late too. */
     record GuardsLate() implements Fitness {}
+
+    /** It kept being suspended as master a short time ago; it may if nobody else is left. */
+    record Unsteady() implements Fitness {}
 
     /** Its service has other settings or scripts than most nodes; it may if nobody else is left. */
     record Differs(ServiceName service) implements Fitness {}

@@ -46,6 +46,7 @@ public final class English {
       case Fitness.NotTaken n ->
           "did not take its last grant, " + millis(n.ago()) + " ago, so it is chosen last for up to "
               + millis(n.forgottenAfter());
+      case Fitness.Unsteady _ -> "it was suspended repeatedly as master, so it is chosen last";
       case Fitness.GuardsLate _ -> "its guards are late, so it is chosen last";
       case Fitness.Differs d -> "its " + d.service() + " differs from the others', so they are chosen first";
       case Fitness.Lacks l -> "it lacks " + l.service() + ", which others have, so they are chosen first";
@@ -254,6 +255,8 @@ public final class English {
     return switch (why) {
       case Relocation.Removed _ -> "the group was removed";
       case Relocation.ScopeChanged _ -> "the group's type or resources changed";
+      case Relocation.Unsteady _ -> "it keeps being suspended, and another node was steady";
+      case Relocation.CutOff _ -> "writes wait for standbys that it cannot reach";
       case Relocation.Replicated _ -> "the group has a replicated service now, so positions are compared";
       case Relocation.NotARunner _ -> "the node is no longer listed in the group's runners";
       case Relocation.Drained _ -> "the node is drained";
@@ -274,6 +277,7 @@ public final class English {
       case FEWEST_FAILING_CHECKS -> "ready, and best by the ranking checks";
       case NOBODY_ELSE -> "it failed recently, but is the only candidate";
       case NOBODY_TAKES -> "it did not take its last grant, but is the only candidate";
+      case ALL_UNSTEADY -> "it was suspended repeatedly, but there is no better candidate";
       case ALL_LATE -> "its guards are late, but so are those of all others";
       case ALL_CANNOT_DEMOTE -> "its demote or stop script cannot be run, but there is no better candidate";
       case ALL_DIFFER -> "a service differs from the others', but there is no better candidate";

@@ -25,6 +25,7 @@ public final class ReplicationWords {
       case Condition.Unsupported _ ->
           "has a replicated service, which needs cluster.electors and feature level 2";
       case Condition.Pending _ -> "has not reported its position";
+      case Condition.CutOff _ -> "has no network path to the master";
       case Condition.PositionFailed _ -> "does not know how current its data is";
       case Condition.Wiped c ->
           c.position().isZero() ? "has no data" : "has lost data (position " + c.position() + ")";

@@ -12,6 +12,9 @@ public sealed interface Condition {
   /** The node is silent. */
   record NotHeard() implements Condition {}
 
+  /** The node is heard, but its path to the master is broken. */
+  record CutOff() implements Condition {}
+
   /** The node is heard, and has no replicated service in this group. */
   record NotReplicated() implements Condition {}
 

@@ -3,6 +3,9 @@ package dev.koi.core.replication;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.ZoneName;
 import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -15,16 +18,26 @@ import org.jspecify.annotations.Nullable;
  * @param reports of those that have the service
  * @param others the runners that do not have it
  * @param zones the last known labels, also of silent nodes
+ * @param broken for each node, those to which its path is broken
  */
 public record HeardReplicas(
     SortedMap<Replica, ReplicaReport> reports,
     SortedSet<Replica> others,
-    SortedMap<Replica, ZoneName> zones) {
+    SortedMap<Replica, ZoneName> zones,
+    SortedMap<Replica, Set<Replica>> broken) {
 
   public HeardReplicas {
     reports = Collections.unmodifiableSortedMap(new TreeMap<>(reports));
     others = Collections.unmodifiableSortedSet(new TreeSet<>(others));
     zones = Collections.unmodifiableSortedMap(new TreeMap<>(zones));
+  }
+
+  /** With all paths intact. */
+  public HeardReplicas(
+      SortedMap<Replica, ReplicaReport> reports,
+      SortedSet<Replica> others,
+      SortedMap<Replica, ZoneName> zones) {
+    this(reports, others, zones, new TreeMap<>());
   }
 
   public @Nullable ReplicaReport report(Replica node) {
@@ -37,6 +50,32 @@ public record HeardReplicas(
 
   /** The node's condition as a standby of the master of this epoch. */
   public Condition standby(Replica node, Epoch epoch) {
+    for (Replica other : broken.getOrDefault(node, Set.of())) {
+      if (Objects.requireNonNull(report(other)).isMasterOf(epoch)) {
+        return new Condition.CutOff();
+      }
+    }
     return isHeard(node) ? Condition.ofStandby(report(node), epoch) : new Condition.NotHeard();
+  }
+
+  /**
+   * Whether writes to this node as master would wait, because it reaches too few of the heard
+   * replicas.
+   */
+  public boolean lacksStandbys(Replica master) {
+    ReplicaReport own = report(master);
+    if (own == null || (own.policy().hasSyncScript() && !own.policy().blocks())) {
+      return false;
+    }
+    List<Replica> standbys =
+        reports.keySet().stream()
+            .filter(node -> !node.equals(master) && !SetChanges.isBarred(node, this))
+            .filter(node -> !broken.getOrDefault(master, Set.of()).contains(node))
+            .toList();
+    ZoneName zone = zones.get(master);
+    return standbys.size() < own.policy().syncReplicas()
+        || (own.policy().otherZone() == OtherZone.REQUIRE
+            && zone != null
+            && standbys.stream().allMatch(node -> zone.equals(zones.get(node))));
   }
 }

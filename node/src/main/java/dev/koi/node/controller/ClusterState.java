@@ -109,6 +109,13 @@ public final class ClusterState {
     return leading != null && leading.quorate();
   }
 
+  /** Whether the node is heard without a relay. */
+  boolean hearsDirectly(Peer peer, Moment now) {
+    Moment last = links.heardDirectly(peer.id());
+    return last != null
+        && now.since(last).minus(peer.heartbeat().silence()).compareTo(self.patience()) <= 0;
+  }
+
   /** Whether the node's last daemon has ended, so that its late messages are to be ignored. */
   public boolean isGone(NodeId node) {
     return peers.hasEnded(node);

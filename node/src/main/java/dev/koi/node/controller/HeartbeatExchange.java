@@ -414,6 +414,12 @@ public final class HeartbeatExchange {
     return self.id().equals(state.leader()) ? heartbeats.pulse() : 0;
   }
 
+  /** The others learn from its absence that their datagrams still need a relay. */
+  private boolean isOnlyRelayed(NodeId node, Moment now) {
+    Peer peer = state.heard().peer(node);
+    return peer != null && !node.equals(self.id()) && !state.hearsDirectly(peer, now);
+  }
+
   private List<NodeId> heardNodes(Moment now) {
     if (polls) {
       return poller.answering(now);
@@ -421,6 +427,7 @@ public final class HeartbeatExchange {
     Agreed agreed = state.agreed();
     List<NodeId> nodes =
         new ArrayList<>(state.heard().whoIsHeard(agreed, self.heartbeat(), state.leads(), now));
+    nodes.removeIf(node -> isOnlyRelayed(node, now));
     nodes.addAll(responder.cutOffFromLeader(agreed, now));
     return nodes;
   }

@@ -178,6 +178,7 @@ public final class Daemon implements Handler {
     boolean ending = node.departure.hasBegun() || node.handover.isUnderWay();
     node.fenceDevices.step(ending || node.pair.expectsFence(now), now);
     recordDelays(ending, now);
+    node.connectivity.step(now);
     publish(now);
     node.watchmen.step();
     node.router.step(now);

@@ -43,6 +43,7 @@ import dev.koi.node.base.Self;
 import dev.koi.node.base.Settings;
 import dev.koi.node.connection.ConnectionTracker;
 import dev.koi.node.controller.ClusterState;
+import dev.koi.node.controller.Connectivity;
 import dev.koi.node.controller.Controller;
 import dev.koi.node.controller.FenceAgents;
 import dev.koi.node.controller.FenceDevices;
@@ -145,6 +146,7 @@ final class DaemonAssembly {
   final ConnectionTracker connections;
   final Reporting reporting;
   final Neighbourhood neighbourhood;
+  final Connectivity connectivity;
   final HealthMonitor health;
   final ProblemEvents problemEvents;
   final Onlooker onlooker;
@@ -290,7 +292,11 @@ final class DaemonAssembly {
             neighbourhood,
             post,
             watchmen);
-    health = new HealthMonitor(cluster, faults, store, diary, reporting::health);
+    connectivity = new Connectivity(self, links, state);
+    health =
+        new HealthMonitor(
+            cluster, faults, store, diary, connectivity::isUnsteady, reporting::health);
+    health.monitor(connectivity::findings);
     if (gateway != null) {
       health.monitor(gateway::findings);
     }

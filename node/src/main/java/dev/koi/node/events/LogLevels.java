@@ -94,7 +94,10 @@ final class LogLevels {
           Level.WARN;
       case ElectorReason.NeverTaken _, ElectorReason.NeverConfirmed _ -> Level.WARN;
       case ElectorReason.TargetUnfit _ -> Level.WARN;
-      case ElectorReason.Relocated r when r.why() instanceof ElectorReason.Relocation.Outranked ->
+      case ElectorReason.Relocated r
+          when r.why() instanceof ElectorReason.Relocation.Outranked
+              || r.why() instanceof ElectorReason.Relocation.Unsteady
+              || r.why() instanceof ElectorReason.Relocation.CutOff ->
           Level.WARN;
       case ElectorReason.MoveGivenUp _, ElectorReason.MoveOvertaken _ -> Level.WARN;
       case ElectorReason.LossAccepted _, ElectorReason.MoveUndone _ -> Level.WARN;

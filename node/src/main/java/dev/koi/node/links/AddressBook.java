@@ -209,6 +209,17 @@ final class AddressBook {
     return route != null && peer.equals(route.peer) && route.isLive(now);
   }
 
+  /** Whether any node is heard there. */
+  boolean isLive(InetSocketAddress address, Moment now) {
+    Route route = routes.get(address);
+    return route != null && route.isLive(now);
+  }
+
+  /** Whether heartbeats with this peer are polls and their answers. */
+  boolean isPolled(NodeId peer) {
+    return byPeer.getOrDefault(peer, Set.of()).stream().anyMatch(route -> route.polled);
+  }
+
   /** See {@link Route#priority}. An address without a route has just been heard, or is a caller's. */
   Priority priority(InetSocketAddress to, Priority wanted, Moment now) {
     Route route = routes.get(to);

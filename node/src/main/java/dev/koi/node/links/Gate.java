@@ -69,9 +69,13 @@ final class Gate {
     this.opener = new Opener(entropy.gcm());
   }
 
-  /** A datagram, where it came from, and when. */
+  /**
+   * A datagram, where it came from, and when.
+   *
+   * @param relayed whether {@code from} is a relay's address, which says nothing about the sender's
+   */
   @SuppressWarnings("ArrayRecordComponent") // an argument list with a name
-  record Arrival(InetSocketAddress from, byte[] datagram, Moment now) {}
+  record Arrival(InetSocketAddress from, byte[] datagram, boolean relayed, Moment now) {}
 
   /** A datagram that passed. */
   @SuppressWarnings("ArrayRecordComponent") // read once and never compared
@@ -130,6 +134,29 @@ final class Gate {
     }
     tally.retired += peer.isRetired(salt) ? 1 : 0;
     return unproven(arrival, header, peer);
+  }
+
+  /**
+   * The node to which a datagram is to be passed on; null if it is dropped. Only a fresh one from a live
+   * path of a believed start is, so that nobody without the key can make this node send.
+   */
+  @Nullable NodeId admitForRelay(Arrival arrival) {
+    Header header = Header.parse(arrival.datagram(), cluster);
+    Peer.Session session = header == null ? null : session(header.start().node());
+    if (header == null
+        || session == null
+        || !session.salt.equals(header.start().salt())
+        || !session.window.isFresh(header.counter())
+        || !addresses.isLive(arrival.from(), header.start().node(), arrival.now())) {
+      return null;
+    }
+    SecretKey key = session.key(ring, header);
+    Frame.Addressed opened = key == null ? null : open(arrival, header, key);
+    if (opened == null) {
+      return null;
+    }
+    session.window.use(header.counter());
+    return opened.to();
   }
 
   /** The start of a node whose messages are delivered, null if there is none. */
@@ -217,7 +244,8 @@ final class Gate {
       return null;
     }
     NodeId id = believed.peer().id;
-    if (!addresses.isLive(arrival.from(), id, arrival.now())
+    if (!arrival.relayed()
+        && !addresses.isLive(arrival.from(), id, arrival.now())
         && !limits.charge(arrival.from(), arrival.now())) {
       tally.limited++;
       return null;
@@ -229,7 +257,8 @@ final class Gate {
     }
     session.window.use(header.counter());
     session.heardAt(arrival.from(), arrival.now());
-    if (saysWhereItIs(opened)) {
+    if (!arrival.relayed() && saysWhereItIs(opened)) {
+      session.heardDirectly = arrival.now();
       addresses.heard(arrival.from(), id, arrival.now());
     }
     return new Entry.Proven(believed.peer(), session, opened.frame());
@@ -260,7 +289,9 @@ final class Gate {
         return new Entry.Unproven(peer.id, opened.frame(), null);
       }
       peer.prove(pending, header.counter(), arrival.from(), now);
-      addresses.heard(arrival.from(), peer.id, now);
+      if (!arrival.relayed()) {
+        addresses.heard(arrival.from(), peer.id, now);
+      }
       Peer.Session session = peer.session();
       if (session != null && session.size == DatagramSize.LEGACY) {
         legacy.add(peer);

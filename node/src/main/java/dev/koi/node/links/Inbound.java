@@ -1,6 +1,7 @@
 package dev.koi.node.links;
 
 import dev.koi.wire.frame.Packet;
+import dev.koi.wire.seal.RelayMark;
 import java.util.List;
 
 /**
@@ -27,6 +28,15 @@ public record Inbound(
 
   Inbound(List<Delivery> deliveries, List<Packet> replies) {
     this(deliveries, List.of(), List.of(), replies);
+  }
+
+  /** The same for a datagram that came through a relay, to which the replies go. */
+  Inbound answeredThroughRelay() {
+    List<Packet> marked =
+        replies.stream()
+            .map(reply -> new Packet(reply.to(), RelayMark.TO_RELAY.on(reply.datagram()), reply.priority()))
+            .toList();
+    return marked.isEmpty() ? this : new Inbound(deliveries, tickets, questions, marked);
   }
 
   /** Whether it was dropped, or one of our own: then nothing has changed, and nothing is due sooner. */

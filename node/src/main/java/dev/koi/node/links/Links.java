@@ -1,5 +1,6 @@
 package dev.koi.node.links;
 
+import dev.koi.core.heard.BrokenPaths;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.core.time.SweepTimer;
@@ -11,6 +12,7 @@ import dev.koi.wire.frame.Outbox;
 import dev.koi.wire.frame.Packet;
 import dev.koi.wire.frame.Priority;
 import dev.koi.wire.seal.KeyRing;
+import dev.koi.wire.seal.RelayMark;
 import dev.koi.wire.seal.Salt;
 import dev.koi.wire.seal.Sealer;
 import dev.koi.wire.seal.Start;
@@ -32,6 +34,9 @@ import org.jspecify.annotations.Nullable;
  * fragment, which leaves on all: a receiver that has any fragment asks for the others, on a path
  * that works. Each packet has a {@link Priority}, so that neither large messages nor silent paths take
  * the send buffer from control traffic.
+ *
+ * <p>For the targets of {@link #setRelays}, each datagram also travels through the relays. A broadcast is
+ * sealed once more for each target, so that one may get it twice.
  */
 public final class Links {
 
@@ -57,6 +62,7 @@ public final class Links {
 
   private SizeProbes sizeProbes = new SizeProbes();
   private @Nullable Broadcast last;
+  private BrokenPaths.Routes relayed = BrokenPaths.Routes.DIRECT;
 
   /** When {@link #tick} has something to do, and when it is late with it; null: at once. */
   private @Nullable Moment due;
@@ -109,12 +115,28 @@ public final class Links {
     addresses.probePolledOnly(on);
   }
 
+  public void setRelays(BrokenPaths.Routes routes) {
+    relayed = routes;
+  }
+
+  /** When a datagram of the node's believed start last came on a path of its own; null if none did. */
+  public @Nullable Moment heardDirectly(NodeId node) {
+    Peer.Session session = gate.session(node);
+    return session == null ? null : session.heardDirectly;
+  }
+
   private List<Packet> broadcast(byte[] message, List<InetSocketAddress> everywhere, Moment now) {
     last = new Broadcast(message, now);
     // Heartbeats are control traffic however large they are.
-    return everywhere.isEmpty()
-        ? List.of()
-        : outgoing(null, message, sizeForAll(now), Priority.CONTROL, everywhere, everywhere, now);
+    if (everywhere.isEmpty()) {
+      return List.of();
+    }
+    List<Packet> out =
+        outgoing(null, message, sizeForAll(now), Priority.CONTROL, everywhere, everywhere, now);
+    for (NodeId target : relayed.targets()) {
+      out.addAll(outgoing(target, message, sizeFor(target), Priority.CONTROL, List.of(), List.of(), now));
+    }
+    return out;
   }
 
   /**
@@ -130,9 +152,10 @@ public final class Links {
   /** The same with a priority that does not depend on its length. */
   public List<Packet> send(NodeId to, byte[] message, Priority priority, Moment now) {
     List<InetSocketAddress> paths = addresses.of(to, now);
-    return paths.isEmpty()
+    List<InetSocketAddress> best = paths.isEmpty() ? paths : List.of(paths.getFirst());
+    return paths.isEmpty() && !isRelayed(to)
         ? List.of()
-        : outgoing(to, message, sizeFor(to), priority, paths, List.of(paths.getFirst()), now);
+        : outgoing(to, message, sizeFor(to), priority, paths, best, now);
   }
 
   /**
@@ -167,8 +190,33 @@ public final class Links {
 
   /** Takes a datagram. Whatever it holds, the worst outcome is that nothing comes of it. */
   public Inbound receive(InetSocketAddress from, byte[] datagram, Moment now) {
-    Gate.Entry entry = gate.admit(new Gate.Arrival(from, datagram, now));
-    return switch (entry) {
+    RelayMark mark = RelayMark.of(datagram);
+    if (mark == null) {
+      return admit(new Gate.Arrival(from, datagram, false, now));
+    }
+    if (!addresses.isLive(from, now)) {
+      return Inbound.NOTHING;
+    }
+    Gate.Arrival arrival = new Gate.Arrival(from, RelayMark.removed(datagram), true, now);
+    return mark == RelayMark.TO_RELAY ? passOn(arrival) : admit(arrival).answeredThroughRelay();
+  }
+
+  /** A polling runner would take a relayed heartbeat for the answer to its poll. */
+  private Inbound passOn(Gate.Arrival arrival) {
+    NodeId to = gate.admitForRelay(arrival);
+    if (to == null || addresses.isPolled(to)) {
+      return Inbound.NOTHING;
+    }
+    List<Packet> out = new ArrayList<>();
+    byte[] marked = RelayMark.FROM_RELAY.on(arrival.datagram());
+    copy(marked, Priority.CONTROL, addresses.of(to, arrival.now()), out, arrival.now());
+    return new Inbound(List.of(), out);
+  }
+
+  private Inbound admit(Gate.Arrival arrival) {
+    InetSocketAddress from = arrival.from();
+    Moment now = arrival.now();
+    return switch (gate.admit(arrival)) {
       case null -> Inbound.NOTHING;
       case Gate.Entry.Ours ours -> {
         Long probe = ours.frame() instanceof Frame.Probe p ? p.nonce() : null;
@@ -509,10 +557,24 @@ public final class Links {
       List<InetSocketAddress> paths,
       List<Packet> out,
       Moment now) {
-    if (paths.isEmpty()) {
+    if (paths.isEmpty() && !isRelayed(to)) {
       return;
     }
     byte[] datagram = sealer.seal(Frame.write(to, frame));
+    copy(datagram, priority, paths, out, now);
+    for (NodeId relay : isRelayed(to) ? relayed.relays() : List.<NodeId>of()) {
+      if (!relay.equals(to)) {
+        copy(RelayMark.TO_RELAY.on(datagram), priority, addresses.of(relay, now), out, now);
+      }
+    }
+  }
+
+  private boolean isRelayed(@Nullable NodeId node) {
+    return node != null && relayed.targets().contains(node);
+  }
+
+  private void copy(
+      byte[] datagram, Priority priority, List<InetSocketAddress> paths, List<Packet> out, Moment now) {
     for (InetSocketAddress path : paths) {
       out.add(new Packet(path, datagram, addresses.priority(path, priority, now)));
     }

@@ -180,6 +180,10 @@ final class Peer {
     final Assembler assembler = new Assembler();
     private final List<InetSocketAddress> addresses = new ArrayList<>();
     Moment heard;
+
+    /** The same without what came through a relay; null if all did. */
+    @Nullable Moment heardDirectly;
+
     private int hint;
     private @Nullable SecretKey key;
 

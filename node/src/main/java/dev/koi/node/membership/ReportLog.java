@@ -86,7 +86,7 @@ public final class ReportLog {
     return latest;
   }
 
-  /** The node's own problems go with the next report; no elector decides by them. */
+  /** The node's own problems go with the next report; no failover waits for them. */
   public void update(NodeHealth health) {
     if (!health.equals(latest.health())) {
       latest = new Report(latest.sequence() + 1, latest.groups(), latest.guards(), health);

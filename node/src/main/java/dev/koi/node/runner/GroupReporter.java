@@ -122,7 +122,7 @@ final class GroupReporter {
     selfReport.ties(exclusion == null ? fencing.access().exclusion() : exclusion, ties.problems());
     selfReport.level(orders == null ? 0 : orders.level());
     selfReport.continuity(worker.interruption().continuity());
-    selfReport.suspension(suspension.problems());
+    selfReport.suspension(suspension.problems(group, now));
     selfReport.disk(fencing.access().problem());
     boolean complete = !rollout.isIncomplete() || holds;
     boolean willing =

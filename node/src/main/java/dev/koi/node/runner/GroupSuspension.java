@@ -5,11 +5,13 @@ import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.lease.Suspension;
 import dev.koi.core.message.ServiceProblem;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.runner.GroupSnapshot;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.SuspensionRules;
 import dev.koi.core.tenure.Interruption;
+import dev.koi.core.tenure.RepeatedSuspensions;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.guarding.GuardSide;
@@ -18,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Gives the guards the permit to suspend one group, and has them resume it (SAFETY S1, S4). */
@@ -32,6 +35,7 @@ final class GroupSuspension {
 
   private final Set<ServiceName> startedInBase = new TreeSet<>();
 
+  private final RepeatedSuspensions repeated = new RepeatedSuspensions();
   private Interruption interruption = Interruption.NONE;
   private @Nullable RunnerState judged;
   private Suspension.@Nullable Scope scope;
@@ -92,13 +96,18 @@ final class GroupSuspension {
     snapshot.outsideBaseTree().forEach(startedInBase::remove);
   }
 
-  /** Names the restarts without which the group is not suspended. */
-  List<ServiceProblem> problems() {
-    return isAvailable()
-        ? SuspensionRules.frozenAlong(worker.services(), startedInBase).stream()
-            .map(SuspensionRules::restartNotice)
-            .toList()
-        : List.of();
+  /** Names the restarts without which the group is not suspended, and frequent suspensions. */
+  List<ServiceProblem> problems(GroupName group, Moment now) {
+    GroupWorker.Orders orders = worker.orders();
+    if (orders == null || !isAvailable()) {
+      return List.of();
+    }
+    boolean counts = orders.level() >= FeatureLevel.UNSTEADY_MASTERS;
+    return Stream.concat(
+            SuspensionRules.frozenAlong(worker.services(), startedInBase).stream()
+                .map(SuspensionRules::restartNotice),
+            Stream.ofNullable(counts ? repeated.problem(group, now) : null))
+        .toList();
   }
 
   /** How long the steps of virtual IPs and link checks wait for a link that is down. */
@@ -126,9 +135,11 @@ final class GroupSuspension {
     boolean seen = worker.services().goal().isSuspended();
     guards.requestSuspension(lease, lease == null ? null : permit(lease), seen, now);
     Moment answered = lease == null ? null : lease.answered();
+    boolean suspended = answered != null && worker.holder().isSuspended(guards.suspension(), now);
+    repeated.step(lease != null, suspended, now);
     if (lease == null || answered == null) {
       interruption = Interruption.NONE;
-    } else if (worker.holder().isSuspended(guards.suspension(), now)) {
+    } else if (suspended) {
       interruption = interruption.suspended(answered, worker.hearsLeader(), lease.timing(), now);
     } else if (!interruption.isUnderWay() || isRestored()) {
       interruption = interruption.serving(now);

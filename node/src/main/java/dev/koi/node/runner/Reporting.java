@@ -42,7 +42,7 @@ public final class Reporting {
     return log.update(runner.report(now), watchmen.safeguards(now));
   }
 
-  /** The node's own problems go with the next report; no elector decides by them. */
+  /** The node's own problems go with the next report; no failover waits for them. */
   public void health(NodeHealth health) {
     log.update(health);
   }

@@ -182,6 +182,7 @@ final class GroupViews {
     boolean heard = !(fitness instanceof Fitness.NotHeard);
     boolean last =
         fitness instanceof Fitness.GuardsLate
+            || fitness instanceof Fitness.Unsteady
             || fitness instanceof Fitness.Lacks
             || fitness instanceof Fitness.Differs;
     boolean holds = state.isHeldBy(peer.id());

@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Collects this node's own problems, logs those that nothing else logs, and publishes them. */
@@ -29,6 +30,7 @@ public final class HealthMonitor {
   private final LocalFaults faults;
   private final Backend store;
   private final Diary diary;
+  private final Predicate<Moment> unsteady;
   private final Consumer<NodeHealth> publisher;
   private List<Finding> resources = List.of();
   private final List<Function<Moment, List<Finding>>> sources = new ArrayList<>();
@@ -43,11 +45,13 @@ public final class HealthMonitor {
       LocalFaults faults,
       Backend store,
       Diary diary,
+      Predicate<Moment> unsteady,
       Consumer<NodeHealth> publisher) {
     this.faults = faults;
     this.store = store;
     this.cluster = cluster;
     this.diary = diary;
+    this.unsteady = unsteady;
     this.publisher = publisher;
   }
 
@@ -100,7 +104,7 @@ public final class HealthMonitor {
     }
     findings.addAll(ownFindings(now));
     PairProblems.removeRepeated(findings, cluster);
-    return new NodeHealth(findings, OwnProblems.limitations(faults));
+    return new NodeHealth(findings, OwnProblems.limitations(faults), unsteady.test(now));
   }
 
   /** This node's present health, or what another one has reported. */
@@ -108,7 +112,7 @@ public final class HealthMonitor {
     if (peer.id().equals(cluster.self().id())) {
       return health(now);
     }
-    return peer.report() == null ? NodeHealth.NONE : peer.report().health();
+    return peer.health();
   }
 
   List<Finding> ownFindings(Moment now) {
@@ -143,7 +147,8 @@ public final class HealthMonitor {
             .limit(MAX_FINDINGS)
             .map(HealthMonitor::shortened)
             .toList(),
-        health.limitations());
+        health.limitations(),
+        health.unsteady());
   }
 
   /** As other nodes show it. */

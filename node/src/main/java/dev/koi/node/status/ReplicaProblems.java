@@ -49,15 +49,16 @@ public final class ReplicaProblems {
               "Writes to %s wait for standbys: %s of the %s needed are following"
                   .formatted(group, r.following(), r.needed()),
               null,
-              restore);
+              "writes wait until a standby is back and has caught up; to accept them with fewer"
+                  + " copies, run `koi service set SERVICE without_standbys=continue --cluster`");
       case Risk.NoRemoteStandby r ->
           Problem.of(
               ProblemKind.WRITES_BLOCKED,
               "Writes to %s wait for a standby outside zone %s, because of `other_zone require`"
                   .formatted(group, r.zone()),
               null,
-              "bring a standby in another zone back; to accept writes that are in one zone only,"
-                  + " set `other_zone prefer` in the service");
+              "writes wait until a standby in another zone is back; to accept them in one zone"
+                  + " only, run `koi service set SERVICE other_zone=prefer --cluster`");
       case Risk.Unprotected r ->
           Problem.of(
               ProblemKind.WRITES_UNPROTECTED,
@@ -101,6 +102,9 @@ public final class ReplicaProblems {
     String forget = forgetting(group, risk.node());
     if (risk.condition() instanceof Condition.NotHeard) {
       return "start the node" + forget;
+    }
+    if (risk.condition() instanceof Condition.CutOff) {
+      return "check the network and the firewalls between the two";
     }
     if (risk.condition() instanceof Condition.NotReplicated) {
       return "add the service there, with `replicated true`" + forget;

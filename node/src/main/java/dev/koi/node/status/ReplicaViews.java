@@ -158,6 +158,7 @@ final class ReplicaViews {
       case Condition.Diverged c -> c.position();
       case Condition.NotHeard _, Condition.NotReplicated _, Condition.Unsupported _ -> null;
       case Condition.Pending _, Condition.PositionFailed _, Condition.NotFollowing _ -> null;
+      case Condition.CutOff _ -> null;
     };
   }
 
@@ -165,6 +166,7 @@ final class ReplicaViews {
     return switch (condition) {
       case Condition.Usable _, Condition.Behind _, Condition.Unverified _ -> ifUsable;
       case Condition.NotHeard _ -> "not-heard";
+      case Condition.CutOff _ -> "not-following";
       case Condition.NotReplicated _, Condition.Unsupported _ -> "no-service";
       case Condition.Pending _, Condition.PositionFailed _ -> "no-position";
       case Condition.Wiped _ -> "wiped";

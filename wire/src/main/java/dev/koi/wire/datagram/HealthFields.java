@@ -21,7 +21,9 @@ final class HealthFields {
 
   static HealthProto.NodeHealth health(NodeHealth health) {
     HealthProto.NodeHealth.Builder builder =
-        HealthProto.NodeHealth.newBuilder().addAllLimitations(health.limitations());
+        HealthProto.NodeHealth.newBuilder()
+            .addAllLimitations(health.limitations())
+            .setUnsteady(health.unsteady());
     for (Finding finding : health.findings()) {
       builder.addFindings(
           HealthProto.Finding.newBuilder()
@@ -43,7 +45,8 @@ final class HealthFields {
                             .noticeUnless(f.getEndangersFailover())
                         : LegacyProblems.ofNode(f.getText(), f.getNext(), f.getEndangersFailover()))
             .toList(),
-        health.getLimitationsList());
+        health.getLimitationsList(),
+        health.getUnsteady());
   }
 
   static Proto.ServiceProblem problem(ServiceProblem problem) {

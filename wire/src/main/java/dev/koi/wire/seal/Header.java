@@ -37,7 +37,7 @@ public record Header(int cluster, int hint, Start start, long counter, Kind kind
      */
     TICKET(0x4b6f6901);
 
-    private final int magic;
+    final int magic;
 
     Kind(int magic) {
       this.magic = magic;
@@ -101,7 +101,7 @@ public record Header(int cluster, int hint, Start start, long counter, Kind kind
     out.putLong(start.salt().high()).putLong(start.salt().low()).putLong(counter);
   }
 
-  private static int intAt(byte[] bytes, int at) {
+  static int intAt(byte[] bytes, int at) {
     return (bytes[at] & 0xff) << 24
         | (bytes[at + 1] & 0xff) << 16
         | (bytes[at + 2] & 0xff) << 8

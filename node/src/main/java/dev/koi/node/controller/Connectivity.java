@@ -1,0 +1,61 @@
+package dev.koi.node.controller;
+
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.heard.BrokenPaths;
+import dev.koi.core.heard.LeaderContact;
+import dev.koi.core.heard.Peer;
+import dev.koi.core.problem.Finding;
+import dev.koi.core.time.Moment;
+import dev.koi.node.base.Self;
+import dev.koi.node.links.Links;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Watches this node's paths and its contact with the leader, and has broken paths routed around.
+ */
+public final class Connectivity {
+
+  private final Self self;
+  private final Links links;
+  private final ClusterState state;
+  private final BrokenPaths paths;
+  private final LeaderContact contact = new LeaderContact();
+  private Moment due;
+
+  public Connectivity(Self self, Links links, ClusterState state) {
+    this.self = self;
+    this.links = links;
+    this.state = state;
+    this.paths = new BrokenPaths(self.id());
+    this.due = self.began();
+  }
+
+  public void step(Moment now) {
+    Peer own = state.heard().peer(self.id());
+    if (own == null || !self.configuration().cluster().allowsSuspension()) {
+      return;
+    }
+    Duration soft = self.configuration().time().lease().soft();
+    Duration pause = soft.multipliedBy(3).dividedBy(4).plus(own.heartbeat().interval());
+    contact.step(state.followsQuorum(now), pause, now);
+    if (own.heartbeat().isPoll()) {
+      links.setRelays(BrokenPaths.Routes.DIRECT);
+    } else if (!now.isBefore(due)) {
+      due = now.plus(self.heartbeat());
+      boolean listed = self.isElector() || state.agreed().isHolder(self.id());
+      links.setRelays(
+          paths.step(
+              state.heard(), peer -> state.hearsDirectly(peer, now), listed, self.patience(), now));
+    }
+  }
+
+  public List<Finding> findings(Moment now) {
+    return paths.findings(state.heard(), self.patience(), now);
+  }
+
+  /** See {@link LeaderContact}. */
+  public boolean isUnsteady(Moment now) {
+    return state.agreed().level() >= FeatureLevel.UNSTEADY_MASTERS && contact.isUnsteady(now);
+  }
+}
