@@ -232,7 +232,7 @@ class Contract:
         self.assertEqual(1, self.site["c"].ask("package status", group="mail")["code"])
 
     def test_the_commands_that_look_at_the_cluster_answer(self):
-        self.assertIn("level 6", self.obeyed(self.following, "upgrade", "finalize"))
+        self.assertIn("already", self.obeyed(self.following, "upgrade", "finalize"))
         self.assertIn("master", self.obeyed(self.following, "why").lower())
         self.assertIn("2 groups", self.obeyed(self.following, "backup", BACKUP))
 

@@ -135,7 +135,7 @@ class BackendContractTest {
     void anUpgradeAndAKeyRotationCountAllElectors() {
       assertThat(requireNonNull(ask(Request.of(Command.UPGRADE_STATUS)).upgrade()).nodes())
           .hasSize(3);
-      assertThat(cluster.order(Request.of(Command.UPGRADE_FINALIZE))).contains("level 6");
+      assertThat(cluster.order(Request.of(Command.UPGRADE_FINALIZE))).contains("level 7");
       assertThat(cluster.order(Request.of(Command.KEY_PLAN))).hasLineCount(3);
     }
 

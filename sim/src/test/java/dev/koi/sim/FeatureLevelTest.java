@@ -36,14 +36,14 @@ class FeatureLevelTest {
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void aNewClusterStartsAtLevel5AndStaysThereAfterAPowerLoss(boolean store) {
+  void aNewClusterStartsAtTheHighestLevelAndStaysThereAfterAPowerLoss(boolean store) {
     Distance far = cluster(store);
-    assertLevel(far, 6);
+    assertLevel(far, 7);
     far.nodes.forEach(SimNode::crash);
     far.nodes.forEach(SimNode::powerOn);
     far.nodes.forEach(SimNode::startDaemon);
     far.pass(SETTLE);
-    assertLevel(far, 6);
+    assertLevel(far, 7);
   }
 
   @ParameterizedTest
@@ -61,14 +61,14 @@ class FeatureLevelTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"false,1", "true,1", "false,2", "true,2", "true,3", "true,4"})
+  @CsvSource({"false,1", "true,1", "false,2", "true,2", "true,3", "true,4", "true,6"})
   void finalizeNeedsEveryElectorUpgradedAndHeard(boolean store, int level) throws Exception {
     olderLevel = level;
     Distance far = cluster(store, "b");
     assertThat(finalizeUpgrade(far).message())
         .contains("stays at feature level " + level, "Node b", "only level " + level);
     UpgradeView view = requireNonNull(ask(far, Request.of(Command.UPGRADE_STATUS)).upgrade());
-    assertThat(view.nodes()).extracting(UpgradeView.Node::supported).containsExactly(6, level, 6);
+    assertThat(view.nodes()).extracting(UpgradeView.Node::supported).containsExactly(7, level, 7);
     assertThat(view.blockers()).hasSize(1);
 
     upgrade(far, 1);
@@ -82,9 +82,9 @@ class FeatureLevelTest {
 
     SimNode master = far.master();
     Epoch epoch = agreed(master).group(GroupName.DEFAULT).epoch();
-    assertThat(finalizeUpgrade(far).message()).isEqualTo("The cluster is now at feature level 6.");
+    assertThat(finalizeUpgrade(far).message()).isEqualTo("The cluster is now at feature level 7.");
     far.pass(SETTLE);
-    assertLevel(far, 6);
+    assertLevel(far, 7);
     assertThat(agreed(master).group(GroupName.DEFAULT).epoch())
         .as("the master stays")
         .isEqualTo(epoch);
@@ -93,14 +93,14 @@ class FeatureLevelTest {
     far.nodes.forEach(SimNode::killDaemon);
     far.nodes.forEach(SimNode::startDaemon);
     far.pass(SETTLE);
-    assertLevel(far, 6);
+    assertLevel(far, 7);
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anOlderRunnerStillTakesAndKeepsDefault(boolean store) throws Exception {
     Distance far = cluster(4, 3, store, "d");
-    assertThat(agreed(far.nodes.getFirst()).level()).isEqualTo(6);
+    assertThat(agreed(far.nodes.getFirst()).level()).isEqualTo(7);
     assertThat(ask(far, Request.about(Command.PROMOTE, "d")).code()).isZero();
     Epoch epoch = agreed(far.master()).group(GroupName.DEFAULT).epoch();
     far.pass(SETTLE);
@@ -133,7 +133,7 @@ class FeatureLevelTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5})
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void anOlderElectorIsNotAdmittedToAStore(int level) throws Exception {
     olderLevel = level;
     Distance far = cluster(true);
@@ -144,13 +144,13 @@ class FeatureLevelTest {
     removed.startDaemon();
     far.pass(SETTLE);
     assertThat(ask(far, Request.about(Command.MEMBER_ADD, "c")).message())
-        .contains("does not support", "level 6");
+        .contains("does not support", "level 7");
     upgrade(far, 2);
     assertThat(ask(far, Request.about(Command.MEMBER_ADD, "c")).code()).isZero();
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {1, 2, 3, 4, 5})
+  @ValueSource(ints = {1, 2, 3, 4, 5, 6})
   void aStoreThatIsFoundedAgainKeepsItsLevel(int level) {
     olderLevel = level;
     Distance far = cluster(true, "b");

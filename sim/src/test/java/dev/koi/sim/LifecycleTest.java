@@ -184,7 +184,7 @@ class LifecycleTest {
     NodeName name = new NodeName("d");
     assertThat(join(token, new JoinRequest(name, "first", true, null, 42012, false, 2)))
         .doesNotHaveAnyElementsOfTypes(JoinAnswer.Granted.class)
-        .anyMatch(answer -> answer.toString().contains("feature level 6"));
+        .anyMatch(answer -> answer.toString().contains("feature level 7"));
     assertThat(join(token, new JoinRequest(name, "second", false, null, 42012, false, 2)))
         .hasAtLeastOneElementOfType(JoinAnswer.Granted.class);
   }

@@ -67,6 +67,9 @@ class VerdictEvidenceTest {
     cluster.settle();
     cluster.world.network.cut(0, 1, 0, true);
     cluster.settle();
+    assertVerdict(cluster, Verdict.DEGRADED, "a: the direct path to b is broken");
+    cluster.world.network.cut(0, 2, 0, true);
+    cluster.settle();
     assertVerdict(cluster, Verdict.DEGRADED, "The leader, b, did not answer");
   }
 

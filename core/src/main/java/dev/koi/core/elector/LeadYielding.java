@@ -1,5 +1,6 @@
 package dev.koi.core.elector;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
@@ -22,7 +23,14 @@ public final class LeadYielding {
   /** A daemon that was given the lead twice within this time is not given it for as long. */
   private static final Duration REST = Duration.ofMinutes(10);
 
-  private record Passed(Incarnation run, Moment at, boolean again) {}
+  private record Passed(Incarnation run, Moment at, boolean again) {
+
+    boolean isRecent(Incarnation to, Moment now) {
+      return run.equals(to) && now.since(at).compareTo(REST) < 0;
+    }
+  }
+
+  private @Nullable Passed underWay;
 
   private final SortedMap<NodeId, Passed> passed = new TreeMap<>();
 
@@ -33,6 +41,10 @@ public final class LeadYielding {
 
   /** This node follows that leader. */
   public void following(NodeId leader) {
+    if (underWay != null && underWay.run.node().equals(leader)) {
+      passed.put(leader, underWay);
+    }
+    underWay = null;
     lastChoice = leader;
     tried = null;
   }
@@ -54,7 +66,7 @@ public final class LeadYielding {
     for (Peer peer : runners) {
       boolean preferred = chosen == null || chosen.id().equals(lastChoice);
       boolean able =
-          isReady.test(peer) && !at.agreed().isBeingFenced(peer.id()) && isSteady(peer, at.now());
+          isReady.test(peer) && !at.agreed().isBeingFenced(peer.id()) && isSteady(peer, at);
       if (preferred && able && hearsAll(peer, runners)) {
         chosen = peer;
       }
@@ -62,23 +74,18 @@ public final class LeadYielding {
     if (chosen != null) {
       lastChoice = chosen.id();
       tried = at.now();
-      Incarnation run = chosen.card().incarnation();
       Passed before = passed.get(chosen.id());
-      boolean again =
-          before != null && before.run.equals(run) && at.now().since(before.at).compareTo(REST) < 0;
-      passed.put(chosen.id(), new Passed(run, at.now(), again));
+      Incarnation run = chosen.card().incarnation();
+      underWay = new Passed(run, at.now(), before != null && before.isRecent(run, at.now()));
     }
     return chosen;
   }
 
   /** A node that flaps would lose the lead again and again, with an election each time. */
-  private boolean isSteady(Peer peer, Moment now) {
-    Passed last = passed.get(peer.id());
+  private boolean isSteady(Peer peer, Situation at) {
+    Passed last = at.agreed().level() < FeatureLevel.RELAYS ? null : passed.get(peer.id());
     return !peer.health().unsteady()
-        && !(last != null
-            && last.again
-            && last.run.equals(peer.card().incarnation())
-            && now.since(last.at).compareTo(REST) < 0);
+        && !(last != null && last.again && last.isRecent(peer.card().incarnation(), at.now()));
   }
 
   /**

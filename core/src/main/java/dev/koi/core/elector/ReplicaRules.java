@@ -91,9 +91,7 @@ final class ReplicaRules {
       }
       if (fitness.fitnessApartFromData(peer, name) instanceof Fitness.NotTaken
           || placement.isUnprepared(name, peer)
-          || UnsteadyMaster.problem(peer, name) != null
-          || (replicas.heard().broken().containsKey(node)
-              && replicas.heard().lacksStandbys(node))) {
+          || (losesNothing && (UnsteadyMaster.problem(peer, name) != null || isCutOff(node)))) {
         lastResort.add(node);
       }
       if (losesNothing && (Placement.isUnusable(name, peer) || peer.health().unsteady())) {
@@ -210,24 +208,26 @@ final class ReplicaRules {
     SortedMap<Replica, StandbyOutage> outages = new TreeMap<>();
     for (Replica node : set.promoted() ? set.sync().standbys() : Set.<Replica>of()) {
       Condition standby = replicas.heard().standby(node, set.epoch());
-      StandbyOutage outage = StandbyOutage.next(timers.outages().get(node), standby, at.now());
+      Duration grace = SetChanges.grace(standby);
+      StandbyOutage outage = timers.outages().get(node);
+      outage = outage == null ? null : outage.next(grace == null, at.now());
+      if (outage == null && grace != null && !isSilent(set.master())) {
+        outage = new StandbyOutage(graceBegins(), null);
+      }
       if (outage == null) {
         continue;
       }
       outages.put(node, outage);
-      Duration grace = SetChanges.grace(standby);
-      if (grace != null) {
-        Moment due = outage.limit(standby);
-        if (counts) {
-          Moment since = timers.unusable().getOrDefault(node, graceBegins());
-          unusable.put(node, since);
-          due = due.min(since.plus(grace));
-        }
-        if (at.now().isBefore(due)) {
-          recheck = recheck == null ? due : recheck.min(due);
-        } else {
-          overdue.add(node);
-        }
+      Moment due = outage.limit(standby);
+      if (grace != null && counts) {
+        Moment since = timers.unusable().getOrDefault(node, graceBegins());
+        unusable.put(node, since);
+        due = due.min(since.plus(grace));
+      }
+      if (at.now().isBefore(due)) {
+        recheck = recheck == null ? due : recheck.min(due);
+      } else {
+        overdue.add(node);
       }
     }
     waitsForStandby = !overdue.isEmpty();
@@ -256,14 +256,18 @@ final class ReplicaRules {
     HeardReplicas heard = replicas.heard();
     Candidates candidates = new Candidates(at);
     return waitsForStandby
-        && heard.broken().containsKey(set.master())
-        && heard.lacksStandbys(set.master())
+        && isCutOff(set.master())
         && at.heard().reporting(name).stream()
             .anyMatch(
                 peer ->
                     GroupReplicas.hasFollowed(peer, name, set)
                         && candidates.mayServeOnceVacant(peer, name, true)
+                        && UnsteadyMaster.problem(peer, name) == null
                         && !heard.lacksStandbys(GroupReplicas.replica(peer)));
+  }
+
+  private boolean isCutOff(Replica node) {
+    return replicas.heard().broken().containsKey(node) && replicas.heard().lacksStandbys(node);
   }
 
   /** Whether a standby may be unusable only because its master is or was away (SAFETY S7). */

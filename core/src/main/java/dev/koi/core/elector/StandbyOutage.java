@@ -21,20 +21,24 @@ public record StandbyOutage(Moment began, @Nullable Moment usableSince) {
   /** Longer than the longest suspension and the reconnection after it. */
   private static final Duration LIMIT = Duration.ofSeconds(75);
 
-  /** The outage after the standby was seen in this condition; null if there is none. */
-  static @Nullable StandbyOutage next(@Nullable StandbyOutage last, Condition standby, Moment now) {
-    boolean usable = standby instanceof Condition.Usable;
-    if (last == null
-        || (last.usableSince != null && now.since(last.usableSince).compareTo(ENDS_AFTER) >= 0)) {
-      return usable ? null : new StandbyOutage(now, null);
+  /** The outage after the standby was looked at; null if it has ended. */
+  @Nullable StandbyOutage next(boolean usable, Moment now) {
+    if (usableSince == null) {
+      return usable ? new StandbyOutage(began, now) : this;
     }
-    return usable && last.usableSince != null
-        ? last
-        : new StandbyOutage(last.began, usable ? now : null);
+    if (!now.isBefore(usableSince.plus(ENDS_AFTER))) {
+      return null;
+    }
+    return usable ? this : new StandbyOutage(began, null);
   }
 
-  /** When the master stops waiting for a standby in this condition at the latest. */
+  /**
+   * When it ends, or when the master stops waiting for a standby in this condition at the latest.
+   */
   Moment limit(Condition standby) {
+    if (usableSince != null) {
+      return usableSince.plus(ENDS_AFTER);
+    }
     boolean unreached =
         standby instanceof Condition.NotHeard || standby instanceof Condition.CutOff;
     return began.plus(unreached ? LIMIT_UNREACHED : LIMIT);

@@ -47,7 +47,7 @@ final class UnsteadyMaster {
     Candidates candidates = new Candidates(at);
     return at.heard().reporting(name).stream()
         .filter(peer -> !peer.health().unsteady() && problem(peer, name) == null)
-        .filter(peer -> !(candidates.fitnessApartFromData(peer, name) instanceof Fitness.NotTaken))
+        .filter(peer -> !ranksLower(candidates.fitnessApartFromData(peer, name)))
         .filter(
             peer ->
                 set == null
@@ -57,6 +57,11 @@ final class UnsteadyMaster {
                         && GroupReplicas.hasFollowed(peer, name, set))
         .map(Peer::id)
         .toList();
+  }
+
+  /** The group would then be granted to the same master again. */
+  private static boolean ranksLower(Fitness fitness) {
+    return fitness instanceof Fitness.NotTaken || fitness instanceof Fitness.GuardsLate;
   }
 
   /** Whether the move goes on although it is not prepared. */

@@ -9,6 +9,7 @@ import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -51,10 +52,18 @@ public final class BrokenPaths {
    * Call it about once in a heartbeat.
    *
    * @param direct whether a node is heard on a path of its own
-   * @param listed whether the nodes that hear this one say so, as they do of electors and holders
+   * @param known whether a node ever was
+   * @param listed whether the electors that hear this node say so, as they do of each other and of
+   *     holders
    */
   public Routes step(
-      Heard heard, Predicate<Peer> direct, boolean listed, Duration patience, Moment now) {
+      Heard heard,
+      Predicate<Peer> direct,
+      Predicate<NodeId> known,
+      boolean listed,
+      Duration patience,
+      Moment now) {
+    boolean elector = Objects.requireNonNull(heard.peer(self)).card().elector();
     List<NodeId> relays = new ArrayList<>();
     SortedSet<NodeId> reachable = new TreeSet<>();
     SortedSet<NodeId> missing = new TreeSet<>();
@@ -68,7 +77,14 @@ public final class BrokenPaths {
       relays.add(relay.id());
       for (NodeId id : relay.heartbeat().hears()) {
         reachable.add(id);
-        if (!id.equals(self) && isMissing(heard.peer(id), relay.id(), direct, listed)) {
+        Peer peer = heard.peer(id);
+        boolean ofElector =
+            peer == null
+                ? id.equals(relay.heartbeat().claim().leader(relay.id()))
+                : peer.card().elector();
+        // Two runners need not have each other's addresses.
+        boolean expected = !id.equals(self) && (elector || ofElector || known.test(id));
+        if (expected && isMissing(peer, relay.id(), direct, listed && (elector || ofElector))) {
           missing.add(id);
         }
       }

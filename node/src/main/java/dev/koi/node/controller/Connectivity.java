@@ -1,5 +1,6 @@
 package dev.koi.node.controller;
 
+import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.heard.BrokenPaths;
 import dev.koi.core.heard.LeaderContact;
@@ -43,10 +44,18 @@ public final class Connectivity {
       links.setRelays(BrokenPaths.Routes.DIRECT);
     } else if (!now.isBefore(due)) {
       due = now.plus(self.heartbeat());
-      boolean listed = self.isElector() || state.agreed().isHolder(self.id());
+      Agreed agreed = state.agreed();
+      boolean listed =
+          self.isElector() || agreed.isHolder(self.id()) || (self.isRunner() && agreed.isVacant());
       links.setRelays(
           paths.step(
-              state.heard(), peer -> state.hearsDirectly(peer, now), listed, self.patience(), now));
+              state.heard(),
+              peer -> state.hearsDirectly(peer, now),
+              node -> links.heardDirectly(node) != null,
+              listed,
+              self.patience(),
+              now));
+      links.setPassesOn(self.isElector() && state.highWater().level() >= FeatureLevel.RELAYS);
     }
   }
 

@@ -75,7 +75,13 @@ final class Gate {
    * @param relayed whether {@code from} is a relay's address, which says nothing about the sender's
    */
   @SuppressWarnings("ArrayRecordComponent") // an argument list with a name
-  record Arrival(InetSocketAddress from, byte[] datagram, boolean relayed, Moment now) {}
+  record Arrival(InetSocketAddress from, byte[] datagram, boolean relayed, Moment now) {
+
+    /** The address of the node that sealed it; null if that is not known. */
+    @Nullable InetSocketAddress sender() {
+      return relayed ? null : from;
+    }
+  }
 
   /** A datagram that passed. */
   @SuppressWarnings("ArrayRecordComponent") // read once and never compared
@@ -137,10 +143,10 @@ final class Gate {
   }
 
   /**
-   * The node to which a datagram is to be passed on; null if it is dropped. Only a fresh one from a live
-   * path of a believed start is, so that nobody without the key can make this node send.
+   * A datagram that is to be passed on; null if it is dropped. It must be a fresh one for another node, from
+   * a live path of a believed start, so that a recorded one makes this node send once at most.
    */
-  @Nullable NodeId admitForRelay(Arrival arrival) {
+  Frame.@Nullable Addressed admitForRelay(Arrival arrival) {
     Header header = Header.parse(arrival.datagram(), cluster);
     Peer.Session session = header == null ? null : session(header.start().node());
     if (header == null
@@ -152,11 +158,11 @@ final class Gate {
     }
     SecretKey key = session.key(ring, header);
     Frame.Addressed opened = key == null ? null : open(arrival, header, key);
-    if (opened == null) {
+    if (opened == null || opened.to() == null || opened.to().equals(self.node())) {
       return null;
     }
     session.window.use(header.counter());
-    return opened.to();
+    return opened;
   }
 
   /** The start of a node whose messages are delivered, null if there is none. */
@@ -256,7 +262,7 @@ final class Gate {
       return null;
     }
     session.window.use(header.counter());
-    session.heardAt(arrival.from(), arrival.now());
+    session.heardAt(arrival.sender(), arrival.now());
     if (!arrival.relayed() && saysWhereItIs(opened)) {
       session.heardDirectly = arrival.now();
       addresses.heard(arrival.from(), id, arrival.now());
@@ -281,14 +287,14 @@ final class Gate {
     if (pending != null
         && opened.frame() instanceof Frame.Echo echo
         && echo.nonce() == pending.nonce) {
-      if (own || !peer.accepts(salt, arrival.from(), addresses::isConfigured, now)) {
+      if (own || !peer.accepts(salt, arrival.sender(), addresses::isConfigured, now)) {
         peer.refuse(pending, arrival.from(), now);
         if (!own) {
           duplicated.add(peer);
         }
         return new Entry.Unproven(peer.id, opened.frame(), null);
       }
-      peer.prove(pending, header.counter(), arrival.from(), now);
+      peer.prove(pending, header.counter(), arrival.sender(), now);
       if (!arrival.relayed()) {
         addresses.heard(arrival.from(), peer.id, now);
       }

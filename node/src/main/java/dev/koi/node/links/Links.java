@@ -62,6 +62,7 @@ public final class Links {
 
   private SizeProbes sizeProbes = new SizeProbes();
   private @Nullable Broadcast last;
+  private boolean passesOn;
   private BrokenPaths.Routes relayed = BrokenPaths.Routes.DIRECT;
 
   /** When {@link #tick} has something to do, and when it is late with it; null: at once. */
@@ -117,6 +118,11 @@ public final class Links {
 
   public void setRelays(BrokenPaths.Routes routes) {
     relayed = routes;
+  }
+
+  /** Whether this node is a relay for others. */
+  public void setPassesOn(boolean on) {
+    passesOn = on;
   }
 
   /** When a datagram of the node's believed start last came on a path of its own; null if none did. */
@@ -203,13 +209,15 @@ public final class Links {
 
   /** A polling runner would take a relayed heartbeat for the answer to its poll. */
   private Inbound passOn(Gate.Arrival arrival) {
-    NodeId to = gate.admitForRelay(arrival);
-    if (to == null || addresses.isPolled(to)) {
+    Frame.Addressed opened = passesOn ? gate.admitForRelay(arrival) : null;
+    NodeId to = opened == null ? null : opened.to();
+    if (opened == null || to == null || addresses.isPolled(to)) {
       return Inbound.NOTHING;
     }
     List<Packet> out = new ArrayList<>();
     byte[] marked = RelayMark.FROM_RELAY.on(arrival.datagram());
-    copy(marked, Priority.CONTROL, addresses.of(to, arrival.now()), out, arrival.now());
+    Priority priority = opened.frame() instanceof Frame.Fragment ? Priority.BULK : Priority.CONTROL;
+    copy(marked, priority, addresses.of(to, arrival.now()), out, arrival.now());
     return new Inbound(List.of(), out);
   }
 

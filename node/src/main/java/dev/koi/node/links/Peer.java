@@ -80,11 +80,16 @@ final class Peer {
    * that it still lives and is believed again. Of two at different addresses the one at a configured address
    * wins, so that all nodes choose alike; else the one that was believed first.
    *
+   * @param from null behind a relay, where only the silence of the believed start counts
    * @param configured whether an address is listed in the configuration
    */
-  boolean accepts(Salt salt, InetSocketAddress from, Predicate<InetSocketAddress> configured, Moment now) {
+  boolean accepts(
+      Salt salt, @Nullable InetSocketAddress from, Predicate<InetSocketAddress> configured, Moment now) {
     if (session == null || now.since(session.heard).compareTo(SILENT) > 0) {
       return true;
+    }
+    if (from == null) {
+      return false;
     }
     int order = believed.indexOf(salt);
     if (order < 0 && session.addresses.contains(from)) {
@@ -114,7 +119,8 @@ final class Peer {
   void duplicates(List<Duplicate> into, Supplier<@Nullable InetSocketAddress> own) {
     for (Refused other : refused.values()) {
       boolean certain = session == null || other.since.plus(IN_FLIGHT).isBefore(session.heard);
-      InetSocketAddress first = session == null ? own.get() : session.addresses.getFirst();
+      InetSocketAddress first =
+          session == null ? own.get() : session.addresses.stream().findFirst().orElse(null);
       into.add(new Duplicate(id, first, other.from, other.heard, certain));
     }
   }
@@ -140,7 +146,7 @@ final class Peer {
    * Nothing sealed before that datagram is taken: it may have been delivered to an earlier start of
    * ours. Other candidates lose their numbers, so that a late echo of the past proves nothing.
    */
-  void prove(Pending proven, long counter, InetSocketAddress from, Moment now) {
+  void prove(Pending proven, long counter, @Nullable InetSocketAddress from, Moment now) {
     if (!believed.contains(proven.salt)) {
       if (believed.size() > RETIRED) {
         boolean current = session != null && session.salt.equals(believed.getFirst());
@@ -203,9 +209,9 @@ final class Peer {
       return key;
     }
 
-    void heardAt(InetSocketAddress from, Moment now) {
+    void heardAt(@Nullable InetSocketAddress from, Moment now) {
       heard = now;
-      if (addresses.size() < AddressBook.LEARNED_PER_PEER && !addresses.contains(from)) {
+      if (from != null && addresses.size() < AddressBook.LEARNED_PER_PEER && !addresses.contains(from)) {
         addresses.add(from);
       }
     }

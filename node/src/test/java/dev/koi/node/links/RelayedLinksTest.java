@@ -28,6 +28,7 @@ class RelayedLinksTest {
   @BeforeEach
   void introduce() {
     network.run(Duration.ofSeconds(1));
+    c.links.setPassesOn(true);
     a.links.setRelays(new BrokenPaths.Routes(List.of(b.id), List.of(c.id)));
     send("starts the handshake");
   }

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
  * neither change nor repeat it.
  */
 public enum RelayMark {
-  /** "KoI": from its sender to the relay. */
-  TO_RELAY(0x4b6f4901),
-  /** "KOi": from the relay to its receiver. */
-  FROM_RELAY(0x4b4f6901);
+  /** "KOT": from its sender to the relay. */
+  TO_RELAY(0x4b4f5401),
+  /** "KOF": from the relay to its receiver. */
+  FROM_RELAY(0x4b4f4601);
 
   private final int magic;
 
