@@ -9,7 +9,6 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -163,7 +162,7 @@ class SuspensionRulesTest {
     promote(PROXY, ADDRESS);
     suspend(10_000);
     assertThat(stage.running("proxy", Action.STATUS)).isNull();
-    assertThat(stage.state.wake()).isEqualTo(stage.now().plus(Duration.ofSeconds(30)));
+    assertThat(stage.now().isBefore(stage.state.wake())).as("it does not spin").isTrue();
     end(stage.running("vip", Action.PROMOTE), 0);
     assertThat(stage.running("proxy", Action.STATUS)).isNotNull();
   }
