@@ -80,6 +80,7 @@ public final class ReplicaRunner {
   private @Nullable ReplicaConditions at;
   private Stage stage = Stage.DOWN;
   private boolean busy;
+  private boolean suspended;
 
   /** From when a {@code status} brings the next monitoring call forward; null if it does not. */
   private @Nullable Moment earliestMonitor;
@@ -183,9 +184,10 @@ public final class ReplicaRunner {
 
   /** Does what follows from the conditions and the time. Repeat it until it returns nothing. */
   public List<ReplicaOutput> step(ReplicaConditions next, Moment now) {
-    if (next.goal().isSuspended() || (at != null && at.goal().isSuspended())) {
-      slot.suspended(now);
+    if (suspended || next.goal().isSuspended()) {
+      slot.suspended(!suspended, now);
     }
+    suspended = next.goal().isSuspended();
     finish(slot.expire(now), now);
     // What a script's end has asked for comes first: it changes the conditions.
     if (outputs.isEmpty()) {

@@ -33,6 +33,9 @@ final class ScriptSlot {
 
   private static final Duration BACKUP_TIMEOUT = Duration.ofHours(24);
 
+  /** How many suspensions may put off a result. A script that hangs must time out in the end. */
+  private static final int MAX_SUSPENSIONS = 3;
+
   /**
    * How a task ended.
    *
@@ -124,6 +127,10 @@ final class ScriptSlot {
   private @Nullable ReplicaTask task;
   private Signal signal = Signal.NONE;
   private boolean interrupted;
+
+  /** The suspensions that have met a script since one last had an outcome. */
+  private int suspensions;
+
   private @Nullable String progress;
   private Duration timeout = Duration.ZERO;
   private Moment deadline = Moment.ofNanos(0);
@@ -233,6 +240,7 @@ final class ScriptSlot {
       return null;
     }
     task = null;
+    suspensions = interrupted ? suspensions : 0;
     if (signal == Signal.TERM) {
       out.accept(
           new ReplicaOutput.Kill(
@@ -252,8 +260,18 @@ final class ScriptSlot {
     };
   }
 
-  /** The script may be frozen: its time starts again, and a monitoring call does not count. */
-  void suspended(Moment now) {
+  /**
+   * The script may be frozen: its time starts again, and a monitoring call does not count.
+   *
+   * @param begins whether this is the first step of the suspension
+   */
+  void suspended(boolean begins, Moment now) {
+    if (begins && task != null) {
+      suspensions++;
+    }
+    if (suspensions > MAX_SUSPENSIONS) {
+      return;
+    }
     if (task instanceof ReplicaTask.Monitor) {
       interrupt(now);
     } else if (signal == Signal.NONE) {

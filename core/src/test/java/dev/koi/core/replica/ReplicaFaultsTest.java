@@ -29,6 +29,48 @@ class ReplicaFaultsTest extends ReplicaFixture {
   private static final Duration INTERVAL = Duration.ofSeconds(1);
   private static final Duration FIRST_RETRY = Duration.ofMillis(200);
 
+  /** Suspends the master for a second, and lets it run for two. */
+  private void suspend() {
+    goal = new Goal.Master(held, false, true);
+    step();
+    now = now.plus(INTERVAL);
+    goal = new Goal.Master(held, true);
+    step();
+    now = now.plus(INTERVAL.multipliedBy(2));
+    step();
+  }
+
+  @Test
+  void aMonitoringCallThatHangsTimesOutAlthoughSuspensionsRepeat() {
+    promote();
+    awaitWake();
+    for (int i = 0; i < 4; i++) {
+      assertThat(outputs).noneMatch(ReplicaOutput.Terminate.class::isInstance);
+      suspend();
+    }
+    exit(0, "102");
+    assertThat(report().position()).isEqualTo(Position.of(102));
+
+    awaitWake();
+    for (int i = 0; i < 6; i++) {
+      assertThat(outputs).noneMatch(ReplicaOutput.Terminate.class::isInstance);
+      suspend();
+    }
+    assertThat(outputs).contains(new ReplicaOutput.Terminate(launchId()));
+  }
+
+  @Test
+  void suspensionsRestartTheTimeOutOfSyncOnlyThreeTimes() {
+    promote();
+    granted(2, A, 100, 2);
+    assertThat(task()).isInstanceOf(ReplicaTask.Sync.class);
+    for (int i = 0; i < 13; i++) {
+      assertThat(outputs).noneMatch(ReplicaOutput.Terminate.class::isInstance);
+      suspend();
+    }
+    assertThat(outputs).contains(new ReplicaOutput.Terminate(launchId()));
+  }
+
   @Test
   void anErrorOfPositionEndsWhenTheServiceStartsAgain() {
     vacant(1);
