@@ -38,6 +38,10 @@ record GroupHealth(State state, String why) {
 
   private static final GroupHealth HEALTHY = new GroupHealth(State.HEALTHY, "");
 
+  /** What is wrong may be due to a suspension of the master. */
+  static final GroupHealth INTERRUPTED =
+      new GroupHealth(State.WORKING, "the master was interrupted");
+
   /** By the node's latest report. A node that does not run the group has nothing to prove. */
   static GroupHealth of(Situation at, GroupName group, Peer peer) {
     GroupReport report = peer.group(group);
@@ -62,7 +66,7 @@ record GroupHealth(State state, String why) {
     String missing = missing(at, report, peer);
     String problem = problems(report).stream().findFirst().orElse(null);
     if ((missing != null || problem != null) && isInterrupted(at, group)) {
-      return new GroupHealth(State.WORKING, "the master was interrupted");
+      return INTERRUPTED;
     }
     if (missing != null) {
       return new GroupHealth(State.UNHEALTHY, problem == null ? missing : problem);
@@ -131,7 +135,7 @@ record GroupHealth(State state, String why) {
   }
 
   /** Whether the master is suspended, or its standbys may still be reconnecting (SAFETY S7). */
-  private static boolean isInterrupted(Situation at, GroupName group) {
+  static boolean isInterrupted(Situation at, GroupName group) {
     Held held = promoted(at, group);
     return held != null && held.continuity() != Held.Continuity.STEADY;
   }

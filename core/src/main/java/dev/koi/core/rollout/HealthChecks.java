@@ -32,22 +32,32 @@ final class HealthChecks {
   private static final Duration IMPAIRED_MASTER = Duration.ofSeconds(15);
 
   /** A node is checked again when it is promoted: some services run only then. */
-  private record Subject(GroupName group, Incarnation run, Epoch held) {}
+  private record Subject(GroupName group, NodeId node, Epoch held) {}
 
   /** A ranking check on one node. */
   private record Check(NodeId node, ServiceName service) {}
 
   private static final class Timer {
+    private final Incarnation run;
     private Moment seen;
     private @Nullable Moment healthySince;
     private Duration unhealthy = Duration.ZERO;
+
+    /** How long interruptions of the master have excused it since it was last healthy. */
+    private Duration interrupted = Duration.ZERO;
+
     private boolean passed;
 
     /** The fault from before the change that the node has kept; null if none. */
     private @Nullable String remaining;
 
-    Timer(Moment now) {
+    /** A daemon that keeps restarting does not get its time to become healthy again. */
+    Timer(Incarnation run, @Nullable Timer earlierRun, Moment now) {
+      this.run = run;
       seen = now;
+      if (earlierRun != null && !earlierRun.passed) {
+        unhealthy = earlierRun.unhealthy;
+      }
     }
   }
 
@@ -126,10 +136,13 @@ final class HealthChecks {
     }
     GroupState state = at.agreed().group(group);
     boolean holds = state.isHeldBy(peer.id());
-    Subject subject =
-        new Subject(group, peer.card().incarnation(), holds ? state.epoch() : Epoch.NONE);
+    Subject subject = new Subject(group, peer.id(), holds ? state.epoch() : Epoch.NONE);
+    Incarnation run = peer.card().incarnation();
     Moment now = at.now();
-    Timer timer = timers.computeIfAbsent(subject, _ -> new Timer(now));
+    Timer timer =
+        timers.compute(
+            subject,
+            (_, old) -> old != null && old.run.equals(run) ? old : new Timer(run, old, now));
     Duration elapsed = now.since(timer.seen);
     timer.seen = now;
 
@@ -159,14 +172,23 @@ final class HealthChecks {
       return new Result(false, false, new RolloutFailure.ServiceFailed(name, group, why));
     }
     if (isAcceptable(health, group, peer)) {
+      timer.interrupted = Duration.ZERO;
       timer.healthySince = timer.healthySince == null ? now : timer.healthySince;
       timer.passed |= now.since(timer.healthySince).compareTo(options.settle()) >= 0;
       boolean watched = !holds || watch.passes(group, peer.id(), state.epoch(), now);
       return new Result(true, timer.passed && watched, null);
     }
-    timer.healthySince = null;
-    timer.passed = false;
-    if (health.state() != GroupHealth.State.WORKING) {
+    boolean working = health.state() == GroupHealth.State.WORKING;
+    // Suspensions are not the change's fault, and must not keep the roll-out from ending.
+    if (!working || !GroupHealth.isInterrupted(at, group)) {
+      timer.healthySince = null;
+      timer.passed = false;
+    }
+    if (health.equals(GroupHealth.INTERRUPTED)) {
+      timer.interrupted = timer.interrupted.plus(elapsed);
+      working = timer.interrupted.compareTo(options.ready()) <= 0;
+    }
+    if (!working) {
       timer.unhealthy = timer.unhealthy.plus(elapsed);
     }
     if (excused) {

@@ -60,6 +60,7 @@ import java.util.stream.Stream;
  *   b G CONDITION | b G then CONDITION   see {@link Condition}; then: after its next step
  *   b FLAG | b not FLAG                  see {@link PlayedNode#flags}
  *   b fails | b refuses | b ahead        a step failed; its plan has an error; it has revision 9
+ *   b restarts                           its daemon does
  *   move G b | demote G | stop G b | drain b | maintenance all|G|b on|off     a user's orders
  *   elected [stored]                     a new leader continues; with the faults as of begin
  *   finalize | drill ... | part ...      raises the level for drills; see {@link PlayedDrill}
@@ -244,6 +245,7 @@ final class RolloutCluster {
     } else {
       switch (w[1]) {
         case "fails" -> node.failure = "No space left on device";
+        case "restarts" -> node.start++;
         case "refuses" -> node.plan = NodePlan.refused(0, "no such user");
         case "ahead" -> node.plan = NodePlan.of(9, node.plan.groups());
         case "silent" -> {
