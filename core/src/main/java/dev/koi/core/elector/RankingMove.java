@@ -79,7 +79,15 @@ public record RankingMove(
     RankingTimers timers = at.leadership().rankingTimers(name);
     RankingResults own = RankingResults.of(holder, name);
     if (!isMaster(at, name, holder)) {
-      return calm(own, timers, at.now());
+      // A fault from before a disturbance stays confirmed, or repeated ones would prevent the move.
+      return own.failing().isEmpty() || timers.betterSince().isEmpty()
+          ? calm(own, timers, at.now())
+          : new RankingMove(
+              own.failing(),
+              null,
+              null,
+              Delay.CONFIRMING,
+              timers.watching(timers.betterSince(), null));
     }
     if (own.failing().isEmpty()) {
       // The order accepted the fault that the node had then, and no later one.
