@@ -33,7 +33,10 @@ interface Program extends Handler {
    * @throws IOException if it cannot read its state
    */
   static Program daemon(Settings settings, Ports ports) throws IOException {
-    Daemon daemon = new Daemon(settings, ports);
+    return of(new Daemon(settings, ports));
+  }
+
+  static Program of(Daemon daemon) {
     return new Program() {
       @Override
       public void start() {

@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.replication.ReplicaSet;
+import dev.koi.node.base.Settings;
+import dev.koi.node.daemon.Daemon;
 import dev.koi.node.daemon.Inspection;
+import dev.koi.node.port.Ports;
 import dev.koi.sim.etcd.SimEtcd;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,6 +37,9 @@ final class ReplicaCluster {
 
   private final Timeline timeline = new Timeline();
   private final Oracle oracle = new Oracle(true, true, true);
+
+  /** Whether the daemons that start from now on make events of problems. */
+  boolean recordsProblems;
 
   /** Returns once there is a master, and the first {@code dataNodes} nodes are members. */
   ReplicaCluster(int dataNodes, Shape.Replication replication) {
@@ -62,7 +69,7 @@ final class ReplicaCluster {
     scene = new Scene(shape, timeline, new Trace(timeline, null), new Tally(), oracle);
     List<SimNode> nodes = new ArrayList<>();
     SimNetwork network = new SimNetwork(scene, chance.fork(), nodes::get);
-    Program.Maker maker = Program::daemon;
+    Program.Maker maker = this::daemon;
     if (onEtcd) {
       maker = (settings, ports) -> EtcdSite.daemon(etcd, nodes, settings, ports);
       oracle.leadersStepDownAfter(EtcdSite.CONFIG.leaderTtl());
@@ -75,6 +82,14 @@ final class ReplicaCluster {
     data = new SimReplication(scene, nodes, network, chance.fork());
     data.begin();
     heal();
+  }
+
+  private Program daemon(Settings settings, Ports ports) throws IOException {
+    Daemon daemon = new Daemon(settings, ports);
+    if (recordsProblems) {
+      daemon.recordProblems();
+    }
+    return Program.of(daemon);
   }
 
   /** Restarts the nodes with what roll-outs and probes need. */

@@ -1,6 +1,7 @@
 package dev.koi.core.drill;
 
 import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Holder;
 import dev.koi.core.elector.Forecast;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
@@ -52,9 +53,7 @@ public final class ProbeVotes {
     if (master == null
         || held == null
         || held.phase() != Held.Phase.PROMOTED
-        // The lease decides whether a master outlasts a disturbance.
-        || held.continuity() != Held.Continuity.STEADY
-        || !master.isFresh(at.now(), at.settings().patience())
+        || isDisturbed(at, group)
         || state.manual()
         || state.target() != null
         || at.agreed().maintenance(group)) {
@@ -74,6 +73,21 @@ public final class ProbeVotes {
             && standbys.stream().allMatch(peer -> votes(peer, subject))
         ? standbys.getFirst()
         : null;
+  }
+
+  /**
+   * Whether the master is silent, suspended or just back. The votes say nothing then: its lease
+   * decides whether it outlasts a disturbance.
+   */
+  public static boolean isDisturbed(Situation at, GroupName group) {
+    Holder holder = at.agreed().group(group).holder();
+    Peer master = holder == null ? null : at.heard().peer(holder.node());
+    GroupReport report = master == null ? null : master.group(group);
+    Held held = report == null ? null : report.held();
+    return master != null
+        && held != null
+        && (held.continuity() != Held.Continuity.STEADY
+            || !master.isFresh(at.now(), at.settings().patience()));
   }
 
   private static boolean votes(Peer peer, Predicate<Finding> subject) {

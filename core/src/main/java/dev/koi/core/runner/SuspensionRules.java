@@ -151,7 +151,8 @@ public final class SuspensionRules {
       next = postponeCheck(turn, service);
     }
     Running running = next.running();
-    return running == null || (isUnaffected(next) && !isChecking(next) && running.stoppedAt() == null)
+    return running == null
+            || (isUnaffected(next) && !isChecking(next) && running.stoppedAt() == null)
         ? next
         : next.withRunning(running.withTimeStopped(turn.goal.isSuspended(), turn.now));
   }

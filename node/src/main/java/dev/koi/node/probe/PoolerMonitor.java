@@ -5,6 +5,7 @@ import dev.koi.core.drill.ProbeCall;
 import dev.koi.core.drill.ProbeWatch;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.problem.Finding;
@@ -29,14 +30,24 @@ import org.jspecify.annotations.Nullable;
  */
 final class PoolerMonitor {
 
-  private record Pooler(GroupName group, ServiceName service, NodeName node) {}
+  /**
+   * How long a watch outlasts the silence of its node or of the leader. If it began anew each time,
+   * a link that flaps would prevent every probe.
+   */
+  private static final Duration KEPT_WHILE_SILENT = Duration.ofMinutes(1);
+
+  private record Pooler(GroupName group, ServiceName service, NodeName node, Incarnation run) {}
 
   private static final class Watched {
     private final ProbeWatch watch;
     private Duration interval;
     private @Nullable Long ticket;
 
+    /** The latest step in which it could be probed. */
+    private Moment reachable;
+
     Watched(Duration interval, Moment now) {
+      reachable = now;
       this.interval = interval;
       watch = new ProbeWatch(now.plus(interval));
     }
@@ -44,6 +55,9 @@ final class PoolerMonitor {
 
   private final ClusterView cluster;
   private final GroupProbes probes;
+  private final Map<Pooler, Watched> known = new LinkedHashMap<>();
+
+  /** Those of the known ones that are probed now. */
   private Map<Pooler, Watched> poolers = new LinkedHashMap<>();
 
   PoolerMonitor(ClusterView cluster, GroupProbes probes) {
@@ -61,15 +75,20 @@ final class PoolerMonitor {
     poolers = new LinkedHashMap<>();
     for (GroupName group : groups) {
       for (ProbeCall.Service service : probes.services(group)) {
-        Peer next =
-            watches(service.options()) && shouldServe(group, service.options(), served, now)
-                ? next(group, now)
-                : null;
+        if (!watches(service.options()) || !shouldServe(group, service.options(), served)) {
+          known
+              .keySet()
+              .removeIf(p -> p.group().equals(group) && p.service().equals(service.name()));
+          continue;
+        }
+        Peer next = cluster.hearsLeader(now) ? next(group, now) : null;
         if (next != null) {
           Duration interval = Objects.requireNonNull(service.options().probing().interval());
-          Pooler pooler = new Pooler(group, service.name(), next.card().name());
-          Watched one = before.remove(pooler);
-          one = one == null ? new Watched(interval, now) : one;
+          Pooler pooler =
+              new Pooler(group, service.name(), next.card().name(), next.card().incarnation());
+          before.remove(pooler);
+          Watched one = known.computeIfAbsent(pooler, _ -> new Watched(interval, now));
+          one.reachable = now;
           one.interval = interval;
           poolers.put(pooler, one);
           probeIfDue(one, group, service, next, now);
@@ -79,16 +98,17 @@ final class PoolerMonitor {
     for (Watched one : before.values()) {
       if (one.ticket != null) {
         probes.cancel(one.ticket);
+        one.ticket = null;
       }
     }
+    known.values().removeIf(one -> now.since(one.reachable).compareTo(KEPT_WHILE_SILENT) > 0);
   }
 
   /** A database without a master is not the pooler's fault. */
   private boolean shouldServe(
-      GroupName group, ServiceOptions options, Predicate<GroupName> served, Moment now) {
+      GroupName group, ServiceOptions options, Predicate<GroupName> served) {
     GroupName database = PoolerLink.databaseGroup(options);
     return cluster.agreed().level() >= FeatureLevel.DEFAULTS
-        && cluster.hearsLeader(now)
         && !cluster.agreed().maintenance(group)
         && !cluster.agreed().maintenance(group, cluster.self().id())
         && (database == null || cluster.mayLackStateOf(database) || served.test(database));

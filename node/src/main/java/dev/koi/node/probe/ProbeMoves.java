@@ -13,6 +13,7 @@ import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
 import dev.koi.node.controller.Controller;
 import dev.koi.node.events.Diary;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -26,7 +27,8 @@ public final class ProbeMoves {
     boolean withdraw(GroupName group, NodeName node, Moment now);
   }
 
-  private record Suspicion(Epoch epoch, Moment since) {}
+  /** For how long the votes have stood against an undisturbed master, up to {@code counted}. */
+  private record Suspicion(Epoch epoch, Duration lasted, Moment counted) {}
 
   private final Controller controller;
   private final Proofs proofs;
@@ -45,7 +47,9 @@ public final class ProbeMoves {
     disproven
         .entrySet()
         .removeIf(each -> proofs.withdraw(each.getKey(), each.getValue(), at.now()));
-    if (paused || at.agreed().level() < FeatureLevel.DRILLS || !ProbeVotes.hasAny(at)) {
+    if (paused
+        || at.agreed().level() < FeatureLevel.DRILLS
+        || (suspected.isEmpty() && !ProbeVotes.hasAny(at))) {
       suspected.clear();
       return;
     }
@@ -55,11 +59,19 @@ public final class ProbeMoves {
   private void step(Situation at, GroupName group, Epoch epoch) {
     Peer successor = ProbeVotes.successor(at, group);
     Suspicion known = suspected.get(group);
+    known = known != null && known.epoch().equals(epoch) ? known : null;
+    if (known != null && ProbeVotes.isDisturbed(at, group)) {
+      // If the time began anew, repeated disturbances would keep the group on this master.
+      suspected.put(group, new Suspicion(epoch, known.lasted(), at.now()));
+      return;
+    }
+    Duration lasted =
+        known == null ? Duration.ZERO : known.lasted().plus(at.now().since(known.counted()));
     if (successor == null) {
       suspected.remove(group);
-    } else if (known == null || !known.epoch().equals(epoch)) {
-      suspected.put(group, new Suspicion(epoch, at.now()));
-    } else if (at.now().since(known.since()).compareTo(ProbeVotes.CONFIRMATION) >= 0) {
+    } else if (lasted.compareTo(ProbeVotes.CONFIRMATION) < 0) {
+      suspected.put(group, new Suspicion(epoch, lasted, at.now()));
+    } else {
       suspected.remove(group);
       Holder holder = Objects.requireNonNull(at.agreed().group(group).holder());
       disproven.put(group, at.heard().nameOf(holder.node(), at.agreed()));

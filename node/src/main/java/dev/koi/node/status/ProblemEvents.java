@@ -16,6 +16,14 @@ public final class ProblemEvents {
   private static final Duration INTERVAL = Duration.ofSeconds(5);
   private static final Duration LONGEST_INTERVAL = Duration.ofSeconds(30);
 
+  /**
+   * An event takes two samples in one term. After so many terms in a row that ended sooner, the
+   * first two are taken in quick succession.
+   */
+  private static final int MAX_SHORT_TERMS = 2;
+
+  private static final Duration QUICK_INTERVAL = Duration.ofSeconds(1);
+
   /** A large cluster is read less often, so that this takes about 1 % of the event loop. */
   private static final int PAUSE_PER_WORK = 100;
 
@@ -26,6 +34,9 @@ public final class ProblemEvents {
   private final Clock clock;
   private @Nullable ProblemChanges changes;
   private @Nullable Moment due;
+
+  /** The terms that this node has begun since it last took a second sample in one. */
+  private int terms;
 
   public ProblemEvents(
       ClusterView cluster, StatusBuilder status, Chronicle chronicle, Diary diary, Clock clock) {
@@ -42,13 +53,19 @@ public final class ProblemEvents {
       status.dateProblemsBy(UnaryOperator.identity());
       due = null;
     } else if (due == null) {
-      due = now.plus(INTERVAL); // A new leader may have a failover to make first.
+      terms++;
+      due = now.plus(interval()); // A new leader may have a failover to make first.
     } else if (!now.isBefore(due)) {
       Moment began = clock.now();
+      terms = changes == null ? terms : 0;
       sample(now);
       Duration pause = clock.now().since(began).multipliedBy(PAUSE_PER_WORK);
-      due = now.plus(pause).max(now.plus(INTERVAL)).min(now.plus(LONGEST_INTERVAL));
+      due = now.plus(pause).max(now.plus(interval())).min(now.plus(LONGEST_INTERVAL));
     }
+  }
+
+  private Duration interval() {
+    return terms > MAX_SHORT_TERMS ? QUICK_INTERVAL : INTERVAL;
   }
 
   private void sample(Moment now) {
