@@ -87,3 +87,4 @@ class BlockedWritesTest(ClusterCase):
         ((command,),) = self.eventually(advised, "status says that writes wait")
         self.obeyed(self.site[master], *command.replace("SERVICE", "mariadb").split()[1:])
         self.site.await_writes()
+        self.assertEqual(master, self.site["c"].status()["groups"][0]["master"])

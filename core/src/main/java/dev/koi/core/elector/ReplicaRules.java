@@ -19,6 +19,7 @@ import dev.koi.core.replication.PassedOver;
 import dev.koi.core.replication.Replica;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
+import dev.koi.core.replication.ReplicationPolicy;
 import dev.koi.core.replication.SetChanges;
 import dev.koi.core.replication.Succession;
 import dev.koi.core.replication.Survey;
@@ -263,11 +264,17 @@ final class ReplicaRules {
                     GroupReplicas.hasFollowed(peer, name, set)
                         && candidates.mayServeOnceVacant(peer, name, true)
                         && UnsteadyMaster.problem(peer, name) == null
-                        && !heard.lacksStandbys(GroupReplicas.replica(peer)));
+                        // During a roll-out the standby's own policy may already be another one.
+                        && !heard.lacksStandbys(GroupReplicas.replica(peer), policy(set.master())));
   }
 
   private boolean isCutOff(Replica node) {
-    return replicas.heard().broken().containsKey(node) && replicas.heard().lacksStandbys(node);
+    HeardReplicas heard = replicas.heard();
+    return heard.broken().containsKey(node) && heard.lacksStandbys(node, policy(node));
+  }
+
+  private ReplicationPolicy policy(Replica heardNode) {
+    return Objects.requireNonNull(replicas.heard().report(heardNode)).policy();
   }
 
   /** Whether a standby may be unusable only because its master is or was away (SAFETY S7). */

@@ -62,9 +62,8 @@ public record HeardReplicas(
    * Whether writes to this node as master would wait, because it reaches too few of the heard
    * replicas.
    */
-  public boolean lacksStandbys(Replica master) {
-    ReplicaReport own = report(master);
-    if (own == null || (own.policy().hasSyncScript() && !own.policy().blocks())) {
+  public boolean lacksStandbys(Replica master, ReplicationPolicy policy) {
+    if (policy.hasSyncScript() && !policy.blocks()) {
       return false;
     }
     List<Replica> standbys =
@@ -73,8 +72,8 @@ public record HeardReplicas(
             .filter(node -> !broken.getOrDefault(master, Set.of()).contains(node))
             .toList();
     ZoneName zone = zones.get(master);
-    return standbys.size() < own.policy().syncReplicas()
-        || (own.policy().otherZone() == OtherZone.REQUIRE
+    return standbys.size() < policy.syncReplicas()
+        || (policy.otherZone() == OtherZone.REQUIRE
             && zone != null
             && standbys.stream().allMatch(node -> zone.equals(zones.get(node))));
   }
