@@ -73,8 +73,10 @@ account_works() {
 }
 
 restore_accounts() {
-  local repair="ACL SETUSER koi-repair on >$admin_password $REPAIR_RIGHTS"
-  [[ $(ask 'ACL LIST')$'\n' =~ user\ koi\ on\ [^$'\n']*" $ADMIN_RIGHTS"( \(|$'\n') ]] ||
+  local repair="ACL SETUSER koi-repair on >$admin_password $REPAIR_RIGHTS" accounts
+  accounts=$(ask 'ACL LIST')
+  # Valkey 9.1 also lists the databases that an account may use.
+  [[ ${accounts// alldbs/}$'\n' =~ user\ koi\ on\ [^$'\n']*" $ADMIN_RIGHTS"( \(|$'\n') ]] ||
     restore "the account koi" "ACL SETUSER koi on >$admin_password $ADMIN_RIGHTS"
   if ! account_works koi-repair "$admin_password" 'ACL SETUSER koi'; then
     # A server that an earlier release has started never had this account.
