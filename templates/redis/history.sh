@@ -71,14 +71,12 @@ recover_state() {
   elif [[ $files == short && ($state == master || $state == frozen) ]]; then
     echo "The files in $REDIS_DATA/appendonlydir lack writes that the server had."
     save_state frozen "$UNRANKED_TERM" 0
-  elif [[ $state == master && ${record[size]:-$UNSAVED} != "$UNSAVED" ]] && ! ends_as_when_killed; then
-    # Nothing proves that the files hold all later writes, so a replica that is ahead must outrank them.
-    info[run_id]=$CRASHED
-    save_state frozen "$term" "${record[offset]}"
-    info=()
   elif [[ $state == master ]]; then
-    # The offset is lost, but a master's files hold all that any of its replicas has.
-    save_state frozen "$epoch-$((count + 1))-0" 0
+    # Nothing proves that the files hold the writes after the record, so a replica that is ahead must outrank
+    # them. That is also so if koi has killed the server: appendonly may have been turned off just before.
+    info[run_id]=$CRASHED
+    save_state frozen "$term" "${record[offset]:-0}"
+    info=()
   elif [[ $state == standby ]]; then
     if [[ $files == short && ${record[size]} != "$UNSAVED" ]]; then
       save_state frozen "$UNRANKED_TERM" 0
@@ -92,13 +90,8 @@ recover_state() {
     return 0
   fi
   # The server may now cut off a torn last command. `start` makes a new record afterwards.
-  rm -f koi.aof koi.killed
+  rm -f koi.aof koi.killed # only koi 0.5.0 writes the latter
   sync .
-}
-
-# Whether the last file is as long as when the guards killed the master of this term.
-ends_as_when_killed() {
-  [[ -s koi.killed && $(<koi.killed) == "$term $last_seq $last_size" ]]
 }
 
 adopt_files() {

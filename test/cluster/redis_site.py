@@ -23,6 +23,7 @@ SHARED_FILES = ("common.sh", "certificates.sh")
 RELEASES = {
     2: ("2a4f82ef", "cli/src/main/resources/dev/koi/cli/templates", "service instance.sh history.sh"),
     4: ("205b6ccf", TEMPLATES, "service instance.sh history.sh aof.sh health.sh"),
+    6: ("286ae9a7", TEMPLATES, "service instance.sh history.sh aof.sh health.sh"),
 }
 
 

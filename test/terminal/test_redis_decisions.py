@@ -29,7 +29,7 @@ RESTARTS = {
     "adopted files": (None, None, 100, UNRANKED),
     "a crashed master outranks a replica at its record": ("master", 100, 100, "7 2 500 1"),
     "a crashed master claims no later write": ("master", 100, 900, "7 2 500 1"),
-    "a crashed master without a record outranks its term": ("master", None, 100, "7 3 0"),
+    "a crashed master without a record claims only its promotion": ("master", None, 100, "7 2 0 1"),
     "a master with a shortened file": ("master", 100, 99, UNRANKED),
     "a master that ran without appendonly": ("master", UNSAVED, 100, UNRANKED),
     "a master without its file": ("master", 100, None, EMPTY),
@@ -104,6 +104,15 @@ class RedisDecisionsTest(unittest.TestCase):
     def test_the_position_after_a_restart(self):
         script = "recover_state >/dev/null; [[ $state == frozen ]] && print_frozen_position || echo unknown"
         self.assert_table(RESTARTS, lambda *files: self.decide(script, *files))
+
+    def test_the_length_of_a_killed_masters_file_proves_no_later_write(self):
+        script = "echo 7-2-tag 1 900 >koi.killed; recover_state; print_frozen_position"
+        self.assertEqual("7 2 500 1", self.decide(script, "master", 100, 900))
+
+    def test_a_rewrite_after_unsaved_writes_proves_no_later_write(self):
+        manifest = "echo file last.aof seq 2 type i >$MANIFEST"
+        script = f"{manifest}; recover_state; print_frozen_position"
+        self.assertEqual("7 2 500 1", self.decide(script, "master", UNSAVED, 100))
 
     def test_an_offset_counts_only_in_the_recorded_history(self):
         def counts(state, info):

@@ -96,35 +96,49 @@ class CrashedMasterTest(ScriptsCase):
         self.assertLess(self.restart(), self.b.position())
 
     def kill_by_guards(self):
-        """The replica is ahead of the master's last record."""
+        self.a.crash()
+        self.a.run("demote", KOI_REASON="emergency", KOI_BY_GUARD=1)
+
+    def lose_appendonly_and_be_killed(self):
+        """Only the replica keeps the last five confirmed writes."""
         self.form(self.b)
-        self.a.position("monitor")
-        self.a.write(20)
-        self.a.crash()
-        self.a.run("demote", KOI_REASON="emergency", KOI_BY_GUARD=1)
-
-    def test_killed_by_the_guards_it_is_ahead_of_its_replica(self):
+        self.a.admin("CONFIG", "SET", "appendonly", "no")
+        self.a.write(5)
         self.kill_by_guards()
-        position = self.restart()
-        self.assertGreater(position, self.b.position())
-        self.a.crash()
-        self.assertEqual(position, self.restart())
 
-    def test_killed_by_the_guards_and_then_shortened_it_is_behind_its_replica(self):
-        self.kill_by_guards()
-        self.a.shorten(0.9)
-        self.a.run("demote", KOI_REASON="emergency", KOI_BY_GUARD=1)
+    def assert_the_replica_takes_over(self, keys):
         self.assertLess(self.restart(), self.b.position())
+        self.b.promote(2)
+        self.a.follow(self.b)
+        self.assertEqual(keys, self.a.admin("DBSIZE"))
 
-    def test_the_guards_do_not_vouch_for_a_file_that_changed_long_after_its_record(self):
+    def test_killed_by_the_guards_just_after_appendonly_no_it_is_behind_its_replica(self):
+        self.lose_appendonly_and_be_killed()
+        self.assert_the_replica_takes_over(15)
+
+    def test_killed_by_the_guards_under_level_6_it_is_behind_its_replica(self):
+        self.a.install_release(6)
+        self.lose_appendonly_and_be_killed()
+        self.assertTrue((self.a.data / "koi.killed").exists())
+        self.a.install()
+        self.assert_the_replica_takes_over(15)
+        self.assertFalse((self.a.data / "koi.killed").exists())
+
+    def test_killed_by_the_guards_just_after_its_file_was_shortened_it_is_behind_its_replica(self):
         self.form(self.b)
         self.a.write(200)
-        self.a.crash()
         self.a.shorten(0.9)
-        earlier = self.a.last_file().stat().st_ctime - 60
-        os.utime(self.a.data / "koi.aof", (earlier, earlier))
-        self.a.run("demote", KOI_REASON="emergency", KOI_BY_GUARD=1)
-        self.assertLess(self.restart(), self.b.position())
+        self.kill_by_guards()
+        self.assert_the_replica_takes_over(210)
+
+    def test_killed_by_the_guards_it_keeps_the_position_that_it_has_reported(self):
+        self.form(self.b)
+        reported = self.a.position("monitor")
+        self.a.write(20)
+        self.kill_by_guards()
+        self.assertGreater(self.restart(), reported)
+        self.a.promote(2)
+        self.assertEqual(30, self.a.admin("DBSIZE"))
 
     def test_writes_without_appendonly_are_not_claimed(self):
         self.form(self.b)
@@ -282,6 +296,7 @@ class ByHandTest(ScriptsCase):
         self.assertIn("KOI_REPAIRED the setting appendfsync", self.a.run("status", 90))
         self.a.await_healthy(90)
         self.assertEqual("always", self.a.admin("CONFIG", "GET", "appendfsync")[1])
+        self.a.position("monitor")
         self.a.crash()
         self.a.run("start")
         self.assertGreater(self.a.position(), self.b.position())

@@ -25,10 +25,9 @@ class SuspensionTest(SuspensionScenarios, ClusterCase):
     def use_connection(self):
         self.connection.call("PING")
 
-    def test_a_master_that_is_killed_after_a_long_outage_returns_without_one_replica(self):
-        self.site.power_off(next(name for name in self.names if name != self.name))
-        self.site.await_writes()
-        self.site.network.unplug(self.name, "lan")
+    def test_a_master_that_is_killed_after_a_long_outage_loses_no_confirmed_write(self):
+        for name in self.site.machines:
+            self.site.network.mute(name, "lan")
         self.await_suspended()
         time.sleep(30)  # the least that a suspension lasts
         self.eventually(
@@ -38,4 +37,5 @@ class SuspensionTest(SuspensionScenarios, ClusterCase):
         self.site.network.heal()
         self.site.await_writes()
         self.assertRaises(OSError, self.use_connection)
+        self.site.await_replicating()
         self.assertEqual([], self.site.lost_rows())
