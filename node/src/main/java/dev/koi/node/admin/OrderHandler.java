@@ -68,7 +68,7 @@ public final class OrderHandler implements RequestHandler {
   @Override
   public void handle(Request request, Moment until, Moment now, Reply reply) {
     Situation at = cluster.situation(now);
-    if (at == null) {
+    if (at == null || !mayPropose()) {
       reply.again();
       return;
     }
@@ -107,7 +107,7 @@ public final class OrderHandler implements RequestHandler {
   @Override
   public void step(Moment now) {
     for (Order order : List.copyOf(pending)) {
-      if (!cluster.leads() && order.type().mayBeRepeated(order.request())) {
+      if (!mayPropose() && Plans.mayBeRepeated(order.request())) {
         pending.remove(order);
         order.reply().again();
         continue;
@@ -118,6 +118,15 @@ public final class OrderHandler implements RequestHandler {
         order.reply().with(response);
       }
     }
+  }
+
+  /**
+   * A leader that is passing the lead on drops every proposal. An order would then seem to be
+   * agreed, because none of its changes is pending.
+   */
+  private boolean mayPropose() {
+    ClusterView.StoreMember own = cluster.storeMember();
+    return cluster.leads() && (own == null || !own.raft().isTransferringLead());
   }
 
   /** An order waits for its own changes, never for those of another group. */

@@ -9,6 +9,8 @@ import dev.koi.core.elector.PrepareRules;
 import dev.koi.core.elector.PromotionReturn;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
@@ -45,7 +47,7 @@ final class DrainCompletion implements Plan.Completion {
   private final String subject;
   private final String argument;
 
-  /** The groups that the nodes have held since the order. */
+  /** The groups that the nodes have held since the order, or have just given up. */
   private final SortedSet<GroupName> held = new TreeSet<>();
 
   private @Nullable Moment stuckSince;
@@ -57,6 +59,36 @@ final class DrainCompletion implements Plan.Completion {
     this.subject = subject;
     this.argument = argument;
     noteHeld();
+    noteReleased();
+  }
+
+  /**
+   * A new leader may get the order again when a group has left the node and is not yet promoted
+   * elsewhere. The agreed state does not name its former holder.
+   */
+  private void noteReleased() {
+    Agreed agreed = cluster.agreed();
+    List<NodeId> drained = nodes.stream().filter(agreed.spec().drained()::contains).toList();
+    for (GroupName group : agreed.groups().keySet()) {
+      if (MasterOrders.promoted(cluster, group) == null
+          && drained.stream().anyMatch(node -> mayHaveHeld(node, group))) {
+        held.add(group);
+      }
+    }
+  }
+
+  private boolean mayHaveHeld(NodeId node, GroupName group) {
+    Peer peer = cluster.heard().peer(node);
+    if (peer == null || peer.report() == null) {
+      return true;
+    }
+    GroupReport report = peer.group(group);
+    if (report == null) {
+      return false;
+    }
+    GroupState state = cluster.agreed().group(group);
+    Epoch last = report.held() == null ? report.dead() : report.held().epoch();
+    return last.isAfter(Epoch.NONE) && (state.holder() != null || last.equals(state.epoch()));
   }
 
   private void noteHeld() {

@@ -69,12 +69,6 @@ final class MasterOrders implements OrderType {
   }
 
   @Override
-  public boolean mayBeRepeated(Request request) {
-    boolean moves = request.command() == Command.MOVE || request.command() == Command.PROMOTE;
-    return moves && !request.acceptDataLoss();
-  }
-
-  @Override
   public Plan plan(Request request, @Nullable GroupName named, Situation at) {
     GroupName group = named == null ? GroupName.DEFAULT : named;
     if (named == null && GroupNames.unknown(cluster, group.text(), request.command()) != null) {

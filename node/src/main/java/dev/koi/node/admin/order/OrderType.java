@@ -36,11 +36,6 @@ public interface OrderType {
     return true;
   }
 
-  /** Whether a new leader may be given the order again, so that its answer says how it ended. */
-  default boolean mayBeRepeated(Request request) {
-    return false;
-  }
-
   /** Whether its orders are taken while the cluster or their group is in maintenance. */
   default boolean isAllowedInMaintenance() {
     return false;

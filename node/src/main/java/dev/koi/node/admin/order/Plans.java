@@ -52,6 +52,19 @@ public final class Plans {
     return Objects.requireNonNull(types.get(command), command.word());
   }
 
+  /**
+   * Whether a new leader may be given the order again, so that its answer says how it ended. That holds for
+   * an order that names a state to reach. The others act once each time, or give a consent that is valid
+   * only for the situation in which it was given.
+   */
+  public static boolean mayBeRepeated(Request request) {
+    return switch (request.command()) {
+      case MOVE, PROMOTE, DEMOTE, ELECT, START, STOP, DRAIN, UNDRAIN, MAINTENANCE ->
+          !request.acceptDataLoss();
+      default -> false;
+    };
+  }
+
   public Plan plan(Request request, Situation at) {
     if (LostGatewayPeer.isAbout(request, at)) {
       return lostPeer.plan(request, at);
