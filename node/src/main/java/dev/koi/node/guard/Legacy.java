@@ -5,12 +5,14 @@ import dev.koi.core.name.GroupName;
 import dev.koi.node.guard.Cells.Head;
 import dev.koi.node.guard.Cells.Word;
 import dev.koi.node.port.Guards.Earlier;
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -34,12 +36,39 @@ record Legacy(@Nullable Trees trees, List<Earlier> groups, LastMeans last) {
    * @param held the epoch of each group
    */
   Legacy orUnconfirmed(SortedMap<GroupName, Epoch> held) {
-    if (trees != null || held.isEmpty()) {
+    return trees != null || held.isEmpty() ? this : new Legacy(null, armed(held), last);
+  }
+
+  /**
+   * The same with the trees that the state folder names, if the cells of the run before are lost. The epochs
+   * that it held count as armed and unconfirmed, and so does every group with a frozen tree, also in
+   * maintenance: nobody could thaw it, and it would freeze the next script (SAFETY S5).
+   */
+  Legacy orRecorded(TreeRecord record, SortedMap<GroupName, Epoch> held, Consumer<String> log) {
+    try {
+      Trees found = trees == null ? record.read() : null;
+      if (found == null) {
+        return this;
+      }
+      SortedMap<GroupName, Epoch> left = new TreeMap<>(held);
+      for (GroupName group : TreeRecord.frozenGroups(found)) {
+        left.putIfAbsent(group, Epoch.NONE.next()); // Any epoch will do, since all its trees are killed.
+        log.accept(
+            "The previous run left group %s suspended. Its frozen processes in %s/%s are killed."
+                .formatted(group, found.folder(), group));
+      }
+      return new Legacy(found, armed(left), last);
+    } catch (IOException e) {
+      log.accept("Cannot look for the processes of the previous run: " + e);
       return this;
     }
-    List<Earlier> armed = new ArrayList<>();
-    held.forEach((group, epoch) -> armed.add(new Earlier(group, epoch, Epoch.NONE, true, null)));
-    return new Legacy(null, armed.subList(0, Math.min(armed.size(), Cells.COUNT - 1)), last);
+  }
+
+  private static List<Earlier> armed(SortedMap<GroupName, Epoch> epochs) {
+    return epochs.entrySet().stream()
+        .limit(Cells.COUNT - 1)
+        .map(each -> new Earlier(each.getKey(), each.getValue(), Epoch.NONE, true, null))
+        .toList();
   }
 
   /**

@@ -117,7 +117,7 @@ public final class RealGuards implements Guards, AutoCloseable {
    */
   public static RealGuards begin(Settings settings, Consumer<Event> inbox, Consumer<String> log)
       throws IOException, InterruptedException {
-    return begin(settings, new TreeMap<>(), inbox, log);
+    return begin(settings, new TreeMap<>(), null, inbox, log);
   }
 
   /**
@@ -125,11 +125,19 @@ public final class RealGuards implements Guards, AutoCloseable {
    *
    * @param held those epochs by the node's state. They keep the watchdog device
    *     unfed even if the run folder was emptied meanwhile (SAFETY G5)
+   * @param record leads to the processes of that run in the same case
    */
   public static RealGuards begin(
-      Settings settings, SortedMap<GroupName, Epoch> held, Consumer<Event> inbox, Consumer<String> log)
+      Settings settings,
+      SortedMap<GroupName, Epoch> held,
+      @Nullable TreeRecord record,
+      Consumer<Event> inbox,
+      Consumer<String> log)
       throws IOException, InterruptedException {
     Legacy legacy = EarlierGuards.settle(settings.runDir, settings.lease.hard().plus(settings.budget()), log);
+    if (record != null) {
+      legacy = legacy.orRecorded(record, held, log);
+    }
     if (settings.last.after(legacy.last()).device() != null) {
       legacy = legacy.orUnconfirmed(held);
     }
@@ -239,6 +247,11 @@ public final class RealGuards implements Guards, AutoCloseable {
   @Override
   public void awaitSuccessor() {
     cells.set(Head.HANDOVER, 1);
+  }
+
+  /** The cgroup that holds the process trees; null without cgroup v2. */
+  public @Nullable Path trees() {
+    return cells.trees();
   }
 
   /** Which cell is whose, for the launcher's sake. */

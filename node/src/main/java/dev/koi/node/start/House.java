@@ -16,6 +16,7 @@ import dev.koi.node.guard.LastMeans;
 import dev.koi.node.guard.RealGuards;
 import dev.koi.node.guard.RealSockets;
 import dev.koi.node.guard.Seats;
+import dev.koi.node.guard.TreeRecord;
 import dev.koi.node.journal.DamagedJournal;
 import dev.koi.node.log.Words;
 import dev.koi.node.metrics.TimedScripts;
@@ -377,16 +378,25 @@ final class House implements AutoCloseable {
     LastMeans last = new LastMeans(wanted.device(), wanted.reboot());
     RealGuards.Settings settings =
         new RealGuards.Settings(binary, runDir, node, lease, Map.of(), last);
+    TreeRecord record = new TreeRecord(Path.of(plan.configuration().node().stateDir()));
+    RealGuards guards;
     try {
       if (from != null) {
-        return RealGuards.takeOver(settings, from.predecessor().state().leases(), loop);
+        guards = RealGuards.takeOver(settings, from.predecessor().state().leases(), loop);
+      } else {
+        var held = EarlierRun.heldUnderLeases(disk, BootId.read());
+        guards = RealGuards.begin(settings, held, record, loop, text -> journal.say(Level.WARN, text));
       }
-      var held = EarlierRun.heldUnderLeases(disk, BootId.read());
-      return RealGuards.begin(settings, held, loop, text -> journal.say(Level.WARN, text));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IOException("interrupted while the guards were starting", e);
     }
+    try {
+      record.update(guards.trees());
+    } catch (IOException e) {
+      journal.say(Level.WARN, "Cannot record the services' cgroup in node.state_dir: " + Words.of(e));
+    }
+    return guards;
   }
 
   private UnixSocketServer door(Path runDir, Mailbox mailbox) throws IOException {
