@@ -8,6 +8,10 @@ mtype = { RUNNING, SUSPENDING, SUSPENDED, RESUMING };
 mtype state = RUNNING;
 bit ending; bit killed; bit frozen; bit address = 1;
 bit promoting;  /* a promote in the epoch's tree has passed its check */
+bit adding;     /* it is inside the system call that adds the address */
+bit writing;    /* a process is inside a write, for as long as the disk stalls */
+bit announced;  /* the cell says that a user's program may run: a declared service, or koi exec */
+bit foreign;    /* one does, so the write may have effects on other machines */
 bit decided;    /* the daemon has seen a live lease, and is about to set RESUMING */
 bit was_suspended;
 
@@ -43,6 +47,16 @@ inline kill_child(b) { if :: at[b] >= JOINED -> finish(b) :: else fi }
 #define S2_EMPTIES(g) true
 #endif
 
+/* `frozen` and `killed` keep a process from its own code. The kernel reports them when its call has ended. */
+#define AWAITED_CALL (adding || (announced && writing))
+#if defined(MUT_PROMOTE_NOT_AWAITED)
+#define S3_REPORTED !(announced && writing)
+#elif defined(MUT_PROGRAM_NOT_AWAITED)
+#define S3_REPORTED !adding
+#else
+#define S3_REPORTED !AWAITED_CALL
+#endif
+
 proctype Guard(byte g) {
   do
   :: d_step { !ending && age > LSOFT && (state == RUNNING || state == RESUMING) -> enter(SUSPENDING) }
@@ -59,7 +73,8 @@ proctype Guard(byte g) {
   :: d_step { at[g] == CHECKED && thaws[g] -> frozen = 0; at[g] = DONE }
   :: d_step { at[g] == CHECKED && !thaws[g] -> address = 0; at[g] = WRITTEN }
   /* S3: the freeze takes effect later, and the addresses are then removed again. */
-  :: d_step { at[g] == WRITTEN -> frozen = 1;
+  :: d_step { at[g] == WRITTEN && !frozen -> frozen = 1 }
+  :: d_step { at[g] == WRITTEN && frozen && S3_REPORTED ->
 #ifndef MUT_ONE_REMOVAL
       address = 0;
 #endif
@@ -73,7 +88,8 @@ proctype Guard(byte g) {
       frozen = 0
 #endif
     }
-  :: d_step { ending && !killed -> kill_child(0); kill_child(1); killed = 1; address = 0 }
+  /* A cut that waits for a call is UNCONFIRMED, which lease.pml checks. */
+  :: d_step { ending && !killed && !AWAITED_CALL -> kill_child(0); kill_child(1); killed = 1; address = 0 }
   od
 }
 
@@ -84,7 +100,21 @@ proctype Daemon() {
   :: d_step { age <= LSOFT -> decided = 1 }
   :: d_step { decided && (state == SUSPENDING || state == SUSPENDED) -> decided = 0; enter(RESUMING) }
   :: d_step { state == RUNNING && age <= LSOFT && !ending -> promoting = 1 }
+#ifdef CALLS
+  :: d_step { promoting && !frozen && !killed -> promoting = 0; adding = 1 }
+  :: d_step { adding -> adding = 0; address = 1 }
+#else
   :: d_step { promoting && !frozen && !killed -> promoting = 0; address = 1 }
+#endif
+  od
+}
+
+proctype Service() {
+  do
+  :: d_step { !frozen && !killed -> writing = 1 }
+  :: d_step { writing -> writing = 0 }
+  :: d_step { !announced -> announced = 1 }
+  :: d_step { announced && state == RUNNING && !ending -> foreign = 1 }
   od
 }
 
@@ -104,16 +134,28 @@ proctype Clock() {
   od
 }
 
-#define RUNS (address || (!frozen && !killed))
+#define RUNS (address || (!frozen && !killed) || (foreign && writing))
 proctype Invariant() {
   assert(!(granted && RUNS));
   assert(!(state == RUNNING && frozen && !ending));
 #ifdef REACH_RESUMED
   assert(!(was_suspended && state == RUNNING && address))
 #endif
+#ifdef REACH_STALLED
+  assert(!(state == SUSPENDED && writing))
+#endif
 #ifdef REACH_REPLACED
   assert(!(granted && !killed))
 #endif
 }
 
-init { atomic { run Guard(0); run Guard(1); run Daemon(); run Leader(); run Clock(); run Invariant() } }
+init {
+  atomic {
+    run Guard(0); run Daemon(); run Leader(); run Clock(); run Invariant();
+#ifdef CALLS  /* system calls take time; the races between two guards are left to the other scope */
+    run Service()
+#else
+    run Guard(1)
+#endif
+  }
+}
