@@ -16,6 +16,7 @@
 #include <sys/vfs.h>
 #include <unistd.h>
 
+#include "../common/suspension_word.h"
 #include "../common/trees.h"
 
 enum { EXEC_REFUSED = 1, EXEC_NOT_MASTER = 75, EXEC_CANNOT_RUN = 126, EXEC_NOT_FOUND = 127 };
@@ -26,8 +27,8 @@ static int refuse_exec(int code, const char *what, const char *why) {
   return code;
 }
 
-static const struct cell *find_cell(const char *group) {
-  for (const struct cell *c = board->cells + 1; c < board->cells + CELLS; c++) {
+static struct cell *find_cell(const char *group) {
+  for (struct cell *c = board->cells + 1; c < board->cells + CELLS; c++) {
     if (strncmp(c->group, group, sizeof c->group) == 0) return c;
   }
   return NULL;
@@ -118,15 +119,19 @@ int exec_under_lease(const char *folder, const char *group, const char *epoch, c
     return refuse_exec(EXEC_REFUSED, "the command was not started",
         "without cgroup v2 the guards could not find all its processes; 'koi status -o wide' says why");
   }
-  struct seat seat = {find_cell(group), PROMOTED, strtoull(epoch, NULL, 10)};
-  if (seat.cell == NULL) return refuse_exec(EXEC_NOT_MASTER, group, "the guards do not hold this group");
+  struct cell *cell = find_cell(group);
+  struct seat seat = {cell, PROMOTED, strtoull(epoch, NULL, 10)};
+  if (cell == NULL) return refuse_exec(EXEC_NOT_MASTER, group, "the guards do not hold this group");
   if (!join_tree(&seat)) {
     fprintf(stderr, "koi exec: cannot join the cgroup of %s in %.1023s: %s\n", group, board->trees,
         strerror(errno));
     return geteuid() == 0 ? EXEC_REFUSED : refuse_exec(EXEC_REFUSED, "next", users);
   }
   atomic_thread_fence(memory_order_seq_cst);
-  if (!is_still_promoted(&seat) || refusal(&seat) != 0) {
+  bool promoted = is_still_promoted(&seat);
+  /* SAFETY S3: before the state is read, so that every later suspension waits for this command. */
+  if (promoted) atomic_fetch_and(&cell->suspension, ~(uint64_t) SUSPENSION_NO_COMMANDS);
+  if (!promoted || refusal(&seat) != 0) {
     return refuse_exec(EXEC_NOT_MASTER, group, "no longer promoted under a guarded lease on this node");
   }
   execvp(command[0], command);

@@ -17,6 +17,7 @@
 #include "../common/suspension_word.h"
 #include "../common/trees.h"
 #include "armed.h"
+#include "emergency.h"
 
 static const char *path_in(const struct watch *w, enum tree tree, const char *file) {
   struct seat seat = seat_of(w, tree);
@@ -39,7 +40,7 @@ static bool is_frozen(const struct watch *w, enum tree tree) {
   return strstr(events, "frozen 1") != NULL;
 }
 
-/* A process that waits for a disk is frozen only afterwards. The guards end this wait at their deadline. */
+/* A process that waits for a disk is reported only afterwards. The guards end this wait at their deadline. */
 static void await_frozen(const struct watch *w, enum tree tree) {
   while (!is_frozen(w, tree)) nanosleep(&(struct timespec){0, MILLI}, NULL);
 }
@@ -56,14 +57,21 @@ static void remove_leftovers(const struct watch *w) {
   }
 }
 
-static void complete_suspension(const struct watch *w, enum suspension_scope scope) {
-  if (!is_frozen(w, PROMOTED)) {
+/* SAFETY S3: a database that is still in the kernel freezes before it can acknowledge anything more. The
+   system call of a promote or of a user's program may itself have effects on other machines. */
+static bool may_have_more_than_databases(const struct watch *w, uint64_t suspension) {
+  return scope_in(suspension) != BASE_TREE || (suspension & SUSPENSION_NO_COMMANDS) == 0
+      || has_running_promote(w);
+}
+
+static void complete_suspension(const struct watch *w, uint64_t suspension) {
+  if (may_have_more_than_databases(w, suspension) && !is_frozen(w, PROMOTED)) {
     remove_leftovers(w);
     await_frozen(w, PROMOTED); /* until then a promote may add an address */
   }
   remove_leftovers(w);
-  if (scope >= BASE_TREE) await_frozen(w, BASE);
-  if (scope != DECLARED_TREES) return;
+  if (scope_in(suspension) != DECLARED_TREES) return;
+  await_frozen(w, BASE);
   proc.file = open("/proc", O_RDONLY | O_DIRECTORY | O_CLOEXEC); /* the guard's has a shared position */
   if (proc.file < 0 || escaped(false)) _exit(FREEZER_ESCAPED);
 }
@@ -77,7 +85,7 @@ static void act(const struct watch *w, uint64_t suspension) {
   if (thaws && lease_age(c) >= w->soft) return;
   write_in(w, PROMOTED, "cgroup.freeze", thaws ? "0" : "1");
   if (scope_in(suspension) >= BASE_TREE) write_in(w, BASE, "cgroup.freeze", thaws ? "0" : "1");
-  if (!thaws) complete_suspension(w, scope_in(suspension));
+  if (!thaws) complete_suspension(w, suspension);
   for (uint64_t seen; is_same_state(seen = c->suspension, suspension);) {
     change_state(c, seen, thaws ? RUNNING : SUSPENDED);
   }

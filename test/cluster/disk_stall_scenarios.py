@@ -4,12 +4,12 @@ import contextlib
 import os
 import shutil
 import signal
-import subprocess
 import tempfile
 import time
 import unittest
 from pathlib import Path
 
+from harness import disks
 from harness.case import LONG_LEASE
 from harness.machines import demo
 from harness.network import run
@@ -33,10 +33,7 @@ class DiskStallScenarios:
         connection.query("SELECT 1")
 
     def setUp(self):
-        if not (
-            shutil.which("mkfs.ext4") and shutil.which("fsfreeze") and Path("/dev/loop-control").exists()
-        ):
-            self.skipTest("missing: mkfs.ext4, fsfreeze or loop devices")
+        disks.require()
         if self.site.writer is None:
             type(self).disks = Path(tempfile.mkdtemp(prefix="koi-disks-"))
             unittest.addModuleCleanup(shutil.rmtree, self.disks)
@@ -48,43 +45,24 @@ class DiskStallScenarios:
         self.name = self.site.await_replicating()
         self.site.await_writes()
 
-    def mount(self, option, source, target):
-        run("mount", "-o", option, source, target)
-        self.addClassCleanup(run, "umount", "--lazy", target)
-
-    def mount_new(self, image, target, size):
-        target.mkdir()
-        run("mkfs.ext4", "-q", "-E", "assume_storage_prezeroed=1", image, size)
-        self.mount("loop", image, target)
-
     def move_to_own_disk(self, machine):
         """The disk's image lies on a second file system, so that freezing that one stalls the device."""
         store, disk = self.disks / f"{machine.name}-store", self.disks / machine.name
-        self.mount_new(store.with_suffix(".img"), store, "3G")
-        self.mount_new(store / "disk.img", disk, "2G")
+        self.enterClassContext(disks.new(store.with_suffix(".img"), store, "3G"))
+        self.enterClassContext(disks.new(store / "disk.img", disk, "2G"))
         for part in ("state", *self.folders):
             folder = machine.folder / part
             run("cp", "-a", folder, disk)
-            self.mount("bind", disk / folder.name, folder)
+            self.enterClassContext(disks.mounted("bind", disk / folder.name, folder))
         machine.log = disk / "koinode.log"
 
-    @contextlib.contextmanager
-    def freeze(self, mount):
-        """The shell thaws the mount when its input ends, so also if the test is killed."""
-        self.assertTrue(mount.is_mount())
-        script = 'trap "" PIPE; fsfreeze --freeze "$0" && echo && timeout 150 cat; fsfreeze --unfreeze "$0"'
-        with subprocess.Popen(
-            ["sh", "-c", script, mount], stdin=subprocess.PIPE, stdout=subprocess.PIPE, start_new_session=True
-        ) as shell:
-            self.assertEqual(b"\n", shell.stdout.readline())
-            yield
-
-    def assert_outlasts_freeze(self, mount):
+    def assert_outlasts_freeze(self, mount, meanwhile=lambda: None):
         pid = self.server_pid(self.name)
         with self.site.connect() as connection:
-            with self.freeze(mount):
+            with disks.frozen(mount):
                 frozen = time.monotonic()
-                time.sleep(STALL_SECONDS)  # the fault's length
+                meanwhile()
+                time.sleep(frozen + STALL_SECONDS - time.monotonic())  # the fault's length
             self.site.await_writes()
             self.assertEqual(self.name, self.site.await_replicating())
             self.assertEqual(pid, self.server_pid(self.name))
@@ -98,6 +76,19 @@ class DiskStallScenarios:
 
     def test_a_stalled_device_does_not_move_the_master(self):
         self.assert_outlasts_freeze(self.disks / f"{self.name}-store")
+
+    def test_a_master_that_is_suspended_while_its_device_stalls_resumes(self):
+        def pull_cable():
+            time.sleep(1)  # the next commit reaches the disk
+            self.site.network.unplug(self.name, "lan")
+            time.sleep(7)  # longer than lease_hard, and shorter than the electors wait
+            self.site.network.heal()
+
+        if self.site.cgroups is None:
+            self.skipTest("no cgroup v2")
+        logged = len(self.site[self.name].said())
+        self.assert_outlasts_freeze(self.disks / f"{self.name}-store", pull_cable)
+        self.assertIn("resumed after", self.site[self.name].said(logged))
 
     def test_the_master_is_replaced_if_it_hangs_on_a_working_disk(self):
         def is_replaced():

@@ -1,21 +1,24 @@
 """The guards freeze a group whose lease has lapsed, and then thaw or kill it (SAFETY S2 to S5)."""
 
+import contextlib
 import signal
 import subprocess
 from pathlib import Path
 
-from board import ARMED, BASE, MILLI, PROMOTED, SHARED, boot, epoch_body, frame
+from board import ARMED, BASE, MILLI, PROMOTED, SHARED, UNCONFIRMED, boot, epoch_body, frame
 from case import EPOCH, FAR, GROUP, Armed, lives
+
+from harness import disks
 
 RUNNING, SUSPENDING, SUSPENDED, RESUMING = range(4)
 EPOCH_TREE, BASE_TREE, DECLARED_TREES = 4, 8, 12
-PERMIT, ONE_CHANGE = 16, 256
+PERMIT, NO_COMMANDS, ONE_CHANGE = 16, 32, 256
 SOFT = 3000 * MILLI
 # It appends to a file of its own for as long as it runs.
 WRITER = "while :; do echo >>ticks-$$; sleep 0.05; done"
 
 
-class SuspensionTest(Armed):
+class Suspendable(Armed):
     def setUp(self):
         super().setUp()
         if self.board.get("mode") != 1:
@@ -42,6 +45,9 @@ class SuspensionTest(Armed):
 
     def await_state(self, state):
         self.eventually(lambda: self.cell.get("suspension") % 4 == state, f"the state is {state}")
+        events = Path(self.trees(), GROUP, "base/cgroup.events")
+        if self.cell.get("suspension") & BASE_TREE:  # a write may have been under way
+            self.eventually(lambda: "frozen 1" in events.read_text(), "the base tree is frozen")
         return self.ticks(self.base, self.promoted)
 
     def ask_to_resume(self):
@@ -53,6 +59,8 @@ class SuspensionTest(Armed):
         self.assertEqual([False, False, True], list(map(lives, (self.base, self.promoted, self.shared))))
         self.assertNotIn(b"unconfirmed", self.received())
 
+
+class SuspensionTest(Suspendable):
     def test_it_resumes_only_under_a_live_lease(self):
         self.promote()
         ticks = self.await_state(SUSPENDED)
@@ -119,3 +127,88 @@ class SuspensionTest(Armed):
         self.cell.set("suspension", DECLARED_TREES | PERMIT)
         self.confirmed()
         self.assertFalse(lives(self.base))
+
+
+class StalledDiskTest(Suspendable):
+    """A server writes to its disk and then acknowledges that, with a tick."""
+
+    def setUp(self):
+        disks.require()
+        super().setUp()
+        self.disk = self.enterContext(disks.new(self.folder / "image", self.folder / "disk", "16M"))
+        self.stall = self.enterContext(contextlib.ExitStack())
+
+    def serve(self, tree, word, promote_ends=True):
+        """Starts the server, stalls its disk, and renews the lease for the last time."""
+        self.arm(soft=SOFT, hard=3 * SOFT // 2, cut=2 * SOFT)
+        loop = f"while :; do echo >>{self.disk}/wal; echo >>ticks-$$; sleep 0.05; done"
+        script = self.script("server", f"echo $$ >pid; {loop}")
+        self.launch(1, tree, EPOCH, self.script("start", f"{script} &\n{'' if promote_ends else 'wait'}"))
+        pid = self.folder / "pid"
+        self.server = int(self.eventually(lambda: pid.exists() and pid.read_text(), "the server runs"))
+        self.assert_run(self.server)
+        if promote_ends:
+            self.ending(1)
+        self.stall.enter_context(disks.frozen(self.disk))
+        self.cell.renew()
+        self.cell.set("suspension", word | PERMIT)
+
+    def await_suspended(self):
+        self.eventually(
+            lambda: self.cell.get("suspension") % 4 == SUSPENDED or self.cell.get("phase") != ARMED,
+            "it is suspended or cut",
+        )
+        self.assertEqual(ARMED, self.cell.get("phase"))
+        self.assertTrue(disks.waits(self.server))
+        return self.ticks(self.server)
+
+    def assert_cut(self):
+        self.eventually(lambda: self.cell.get("phase") == UNCONFIRMED, "the cut waits for the disk")
+        self.assertEqual(SUSPENDING, self.cell.get("suspension") % 4)
+        ticks = self.ticks(self.server)
+        self.stall.close()
+        self.eventually(lambda: not lives(self.server), "it dies")
+        self.assertEqual(ticks, self.ticks(self.server))
+
+    def test_a_database_is_suspended_and_acknowledges_nothing_when_its_disk_returns(self):
+        self.serve(BASE, BASE_TREE)
+        ticks = self.await_suspended()
+        self.stall.close()
+        events = Path(self.trees(), GROUP, "base/cgroup.events")
+        self.eventually(lambda: "frozen 1" in events.read_text(), "it has left the kernel")
+        self.assertEqual(ticks, self.ticks(self.server))
+        self.cell.renew()
+        self.ask_to_resume()
+        self.assert_run(self.server)
+
+    def test_a_database_that_promote_has_started_resumes_before_its_disk_returns(self):
+        self.serve(PROMOTED, BASE_TREE | NO_COMMANDS)
+        self.await_suspended()
+        self.cell.renew()
+        self.ask_to_resume()
+        self.eventually(lambda: self.cell.get("suspension") % 4 == RUNNING, "it resumes")
+        self.stall.close()
+        self.assert_run(self.server)
+
+    def test_a_revoked_database_is_released_only_when_its_disk_has_returned(self):
+        self.serve(BASE, BASE_TREE)
+        ticks = self.await_suspended()
+        self.send("guard0", frame("C", 1, epoch_body(EPOCH)))
+        self.eventually(lambda: "stop" in self.names(), "the cut has run its scripts")
+        self.assertEqual([], self.received())
+        self.stall.close()
+        self.confirmed()
+        self.assertFalse(lives(self.server))
+        self.assertEqual(ticks, self.ticks(self.server))
+
+    def test_a_declared_service_is_cut(self):
+        self.serve(BASE, DECLARED_TREES | NO_COMMANDS)
+        self.assert_cut()
+
+    def test_what_may_be_a_command_of_koi_exec_is_cut(self):
+        self.serve(PROMOTED, BASE_TREE)
+        self.assert_cut()
+
+    def test_a_promote_that_still_runs_is_cut(self):
+        self.serve(PROMOTED, BASE_TREE | NO_COMMANDS, promote_ends=False)
+        self.assert_cut()

@@ -3,6 +3,7 @@
 from disk_stall_scenarios import DiskStallScenarios
 from postgresql_case import PostgresqlCase
 
+from harness import disks
 from harness.machines import demo
 
 
@@ -18,7 +19,7 @@ class DiskStallTest(DiskStallScenarios, PostgresqlCase):
         def await_status(text, seconds):
             demo.await_that(lambda: text in str(self.site["c"].status()), seconds, text, 0.5)
 
-        with self.freeze(self.disks / self.name):
+        with disks.frozen(self.disks / self.name):
             await_status("has not completed a write for more than 10 s", 50)
             await_status("has not completed a write for 60 s", 70)
         self.assert_no_row_lost()

@@ -14,6 +14,7 @@ public record Suspension(long word) {
   private static final long STATE_BITS = 0b11;
   private static final long SCOPE_BITS = 0b1100;
   private static final long PERMIT = 1 << 4;
+  private static final long NO_COMMANDS = 1 << 5;
   private static final long ONE_CHANGE = 1 << 8;
 
   /** How far the guards are. */
@@ -81,6 +82,11 @@ public record Suspension(long word) {
   /** For the next epoch of the cell. */
   public Suspension cleared() {
     return in(State.RUNNING).requested(null, false);
+  }
+
+  /** For an epoch that no command of {@code koi exec} can have joined yet (SAFETY S3). */
+  public Suspension withoutCommands() {
+    return new Suspension(word | NO_COMMANDS);
   }
 
   /**

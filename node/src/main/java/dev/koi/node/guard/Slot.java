@@ -67,11 +67,16 @@ final class Slot {
   /** Fills the cell, which no guard has armed. */
   synchronized void fill(Load what) {
     Moment t0 = what.epoch().equals(answeredEpoch) ? what.t0().max(answered) : what.t0();
-    if (cells.get(number, Word.EPOCH) != what.epoch().number()) { // else it is armed again
+    boolean isNew = cells.get(number, Word.EPOCH) != what.epoch().number(); // else it is armed again
+    if (isNew) {
       cells.set(Cells.promotesAt(number), (t0.boot() / Cells.TICK) << 16);
     }
-    toldSuspension = new Suspension(cells.get(number, Word.SUSPENSION)).cleared().word();
-    cells.set(number, Word.SUSPENSION, toldSuspension);
+    long seen;
+    do { // koi exec may note itself meanwhile
+      seen = cells.get(number, Word.SUSPENSION);
+      Suspension cleared = new Suspension(seen).cleared();
+      toldSuspension = (isNew ? cleared.withoutCommands() : cleared).word();
+    } while (!cells.compareAndSet(number, Word.SUSPENSION, seen, toldSuspension));
     cells.set(number, Word.OWNER, 0);
     cells.set(number, Word.PHASE, PhaseWord.ARMED);
     cells.set(number, Word.T0_BOOT, t0.boot());
