@@ -6,6 +6,10 @@ import org.jspecify.annotations.Nullable;
 public enum Cause {
   NODE_LOST("node-lost", false, "%s stopped renewing its lease: it crashed, hung or was cut off"),
   DAEMON_LOST("daemon-lost", false, "The daemon on %s died or hung, or its machine stood still"),
+  DISK_STALLED(
+      "disk-stalled",
+      false,
+      "A disk on %s stalled, and held up the suspension or demotion of its services"),
   LEASE_LOST(
       "lease-lost", false, "%s demoted itself because no quorum confirmed its lease in time"),
   SERVICE_FAILED("service-failed", false, "A service failed on %s"),

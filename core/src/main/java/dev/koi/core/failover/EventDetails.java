@@ -87,6 +87,10 @@ public final class EventDetails {
         case LAPSED, REVOKED -> Cause.LEASE_LOST.word();
       };
     }
+    if ((reason instanceof HolderReason.GuardsDemoted demoted && demoted.diskStalled())
+        || (reason instanceof HolderReason.GuardsFailed failed && failed.diskStalled())) {
+      return Cause.DISK_STALLED.word();
+    }
     if (reason instanceof ElectorReason.GuardsLate) {
       return Cause.GUARDS_LATE.word();
     }

@@ -273,7 +273,7 @@ public final class FailoverAssembly {
                     + (suspended == null ? "demoted itself." : "was suspended.")
                 : ".")
             + (pause.isZero() ? "" : " Its daemon did not run for " + English.millis(pause) + ".")
-            + (cause == Cause.DAEMON_LOST ? interruptedMove() : "")
+            + (cause == Cause.DAEMON_LOST || cause == Cause.DISK_STALLED ? interruptedMove() : "")
             + loss(attempts);
     Failover.End end = null;
     if (promoted != null) {
@@ -469,6 +469,11 @@ public final class FailoverAssembly {
     if (ending.of(What.LAPSED).first() != null || ofEnd == Cause.NODE_LOST) {
       return Cause.NODE_LOST;
     }
+    // The guards' ticket is the same whatever made them cut, and the daemon's may arrive before it.
+    boolean stalled = ending.coded(Cause.DISK_STALLED.word()).first() != null;
+    if (stalled && (ofEnd == Cause.DAEMON_LOST || earliest == Cause.LEASE_LOST)) {
+      return Cause.DISK_STALLED;
+    }
     if (ofEnd == Cause.DAEMON_LOST) {
       return ofEnd;
     }
@@ -584,6 +589,7 @@ public final class FailoverAssembly {
           SETTINGS,
           NODE_LOST,
           DAEMON_LOST,
+          DISK_STALLED,
           LEASE_LOST,
           SERVICE_FAILED,
           GUARDS_LATE,

@@ -52,8 +52,8 @@ public enum ProblemKind {
   DEMOTION_UNCONFIRMED(
       WARNING,
       "A service may still be promoted on the node, so koi promotes no other node.",
-      "Repair its demote and stop scripts, and run `koi recover NODE`. If the machine is"
-          + " off for good, run `koi confirm-dead NODE`."),
+      "Repair its stalled disk, or its demote and stop scripts, and run `koi recover NODE`. If the"
+          + " machine is off for good, run `koi confirm-dead NODE`."),
   DEMOTION_RUNNING(
       WARNING,
       "The node is still demoting services, and the group waits for that.",

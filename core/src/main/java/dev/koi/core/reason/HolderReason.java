@@ -37,9 +37,13 @@ public sealed interface HolderReason extends Reason {
   /** Another epoch is in force: a breach (SAFETY E3a). */
   record Revoked(GroupName group, Epoch epoch, Epoch current) implements HolderReason {}
 
-  /** The guards took it down for certain. */
-  record GuardsDemoted(GroupName group, Epoch epoch) implements HolderReason {}
+  /**
+   * The guards took it down for certain.
+   *
+   * @param diskStalled whether they had to wait for a process that waited for a disk
+   */
+  record GuardsDemoted(GroupName group, Epoch epoch, boolean diskStalled) implements HolderReason {}
 
   /** They could not. */
-  record GuardsFailed(GroupName group, Epoch epoch) implements HolderReason {}
+  record GuardsFailed(GroupName group, Epoch epoch, boolean diskStalled) implements HolderReason {}
 }

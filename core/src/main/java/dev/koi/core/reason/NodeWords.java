@@ -58,9 +58,11 @@ final class NodeWords {
           "lease revoked: the leader had already ended epoch " + r.epoch()
               + (r.current().equals(r.epoch()) ? "" : "; the latest epoch is " + r.current());
       case HolderReason.GuardsDemoted g ->
-          "the guards have confirmed the demotion, epoch " + g.epoch();
+          "the guards have confirmed the demotion, epoch " + g.epoch()
+              + (g.diskStalled() ? "; a stalled disk had delayed it" : "");
       case HolderReason.GuardsFailed g ->
-          "the guards could not confirm the demotion, epoch " + g.epoch() + "; they try again";
+          "the guards could not confirm the demotion, epoch " + g.epoch()
+              + (g.diskStalled() ? ": a process waits for a stalled disk" : "") + "; they try again";
     };
   }
 

@@ -5,6 +5,7 @@ import dev.koi.core.message.Action;
 import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceProblem.Impact;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
@@ -81,6 +82,23 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
       if (service.spec().setup().pending() != null && service.promotion() != null) {
         problems.add(outdated(service));
       }
+    }
+    return new RunnerProblems(problems, validUntil);
+  }
+
+  /**
+   * The same while a killed process of the group waits for a disk. That is then why no demotion is
+   * confirmed, however its scripts have ended.
+   */
+  public RunnerProblems withStalledDisk(GroupName group, String node) {
+    List<ServiceProblem> problems = new ArrayList<>(list);
+    if (problems.removeIf(problem -> problem.is(ProblemKind.DEMOTION_UNCONFIRMED))) {
+      problems.addFirst(
+          blocked(
+              group,
+              "a process on " + node + " waits for a stalled disk, and cannot be killed",
+              "see `dmesg` on %s, and check its storage; koi goes on when the disk answers or %s is rebooted"
+                  .formatted(node, node)));
     }
     return new RunnerProblems(problems, validUntil);
   }
@@ -230,11 +248,14 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
     String advice = "fix the script, then run `koi recover " + node + "`";
     List<ServiceProblem> problems = new ArrayList<>();
     for (String cause : causes) {
-      String text = "Failover of " + settings.group() + " is blocked: " + cause;
-      problems.add(
-          new ServiceProblem(
-              Impact.BLOCKS_FAILOVER, ProblemKind.DEMOTION_UNCONFIRMED.of(text, advice)));
+      problems.add(blocked(settings.group(), cause, advice));
     }
     return problems;
+  }
+
+  private static ServiceProblem blocked(GroupName group, String cause, String advice) {
+    String text = "Failover of " + group + " is blocked: " + cause;
+    return new ServiceProblem(
+        Impact.BLOCKS_FAILOVER, ProblemKind.DEMOTION_UNCONFIRMED.of(text, advice));
   }
 }

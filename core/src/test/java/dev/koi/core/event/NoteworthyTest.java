@@ -82,8 +82,8 @@ class NoteworthyTest {
     assertThat(told(new HolderReason.IsMaster(DB, SEVEN, SECOND))).isEqualTo("promoted db 7 after PT1S");
     assertThat(told(new HolderReason.HasDemoted(DB, SEVEN, SECOND))).isEqualTo("demoted db 7 after PT1S");
     assertThat(told(new HolderReason.Revoked(DB, SEVEN, SEVEN.next()))).isEqualTo("cut db 7");
-    assertThat(told(new HolderReason.GuardsDemoted(DB, SEVEN))).isEqualTo("cut db 7");
-    assertThat(told(new HolderReason.GuardsFailed(DB, SEVEN))).isEqualTo("unconfirmed db 7");
+    assertThat(told(new HolderReason.GuardsDemoted(DB, SEVEN, false))).isEqualTo("cut db 7");
+    assertThat(told(new HolderReason.GuardsFailed(DB, SEVEN, false))).isEqualTo("unconfirmed db 7");
   }
 
   @Test

@@ -39,6 +39,11 @@ class EventDetailsTest {
     assertCause(
         "daemon-lost", false, released(new Proof.TakenDown()), released(new Proof.Restarted()));
     assertCause("lease-lost", false, demotes(GiveUp.LAPSED), demotes(GiveUp.REVOKED));
+    assertCause(
+        "disk-stalled",
+        false,
+        new HolderReason.GuardsDemoted(DB, ONE, true),
+        new HolderReason.GuardsFailed(DB, ONE, true));
     assertCause("service-failed", false, demotes(GiveUp.UNFIT));
     assertCause("guards-late", false, new ElectorReason.GuardsLate(DB, ONE, A));
   }

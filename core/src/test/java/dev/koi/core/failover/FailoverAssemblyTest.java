@@ -112,6 +112,18 @@ class FailoverAssemblyTest {
   }
 
   @Test
+  void aCutThatWaitedForADiskNamesTheDiskWhoeverReleasesTheEpoch() {
+    String cut =
+        "2000 a suspended 1\n2700 a demoting 1 code=lease-lost\n10890 a cut 1 code=disk-stalled\n";
+    for (String proof : List.of(" code=daemon-lost", "")) {
+      Failover failover = failover(cut + "10900 c released 1 a" + proof + "\n" + B_TAKES_OVER);
+      assertThat(summary(failover)).isEqualTo("disk-stalled at 2000: a to b in 9100");
+      assertThat(failover.why()).startsWith("A disk on a stalled");
+    }
+    assertThat(failover("4000 c lapsed 1 a\n" + cut + B_TAKES_OVER).cause()).isEqualTo("node-lost");
+  }
+
+  @Test
   void anApplyThatStopsAMasterWithoutServicesIsNoOutage() {
     String apply = "9000 order apply, revision 1\n";
     String recall = "0 a promoted 1\n10000 c recalled 1 a code=demote\n";

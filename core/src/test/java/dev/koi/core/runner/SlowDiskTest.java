@@ -46,6 +46,20 @@ class SlowDiskTest {
   }
 
   @Test
+  void aDemotionThatIsUnconfirmedWhileTheDiskStallsNamesTheDiskAndNoScript() {
+    killDemote();
+    assertThat(problemsWithStalledDisk()).isEqualTo(problems());
+
+    pass(361);
+
+    assertThat(problems()).contains("fix the script");
+    assertThat(problemsWithStalledDisk())
+        .containsOnlyOnce("is blocked")
+        .contains("a process on a waits for a stalled disk")
+        .doesNotContain("script");
+  }
+
+  @Test
   void aKilledDemoteGetsNoTimeWithoutALease() {
     killDemote();
     pass(10);
@@ -203,6 +217,13 @@ class SlowDiskTest {
 
   private String problems() {
     return RunnerProblems.of(stage.state, Stage.SETTINGS, "a", stage.now()).list().toString();
+  }
+
+  private String problemsWithStalledDisk() {
+    return RunnerProblems.of(stage.state, Stage.SETTINGS, "a", stage.now())
+        .withStalledDisk(Stage.SETTINGS.group(), "a")
+        .list()
+        .toString();
   }
 
   private static ServiceSpec mount(String name, int priority, String path) {

@@ -73,6 +73,7 @@ public final class RealGuards implements Guards, AutoCloseable {
   private final Seats seats;
   private final Worker worker;
   private final Armoury armoury;
+  private final CutStallWatch stalls;
   private final List<Watchman> guards = new ArrayList<>();
   private final CountDownLatch hellos = new CountDownLatch(GUARDS);
   private volatile boolean ended;
@@ -95,6 +96,7 @@ public final class RealGuards implements Guards, AutoCloseable {
         seats.vacate(cell.group());
       }
     }
+    this.stalls = new CutStallWatch(cells::trees, word -> inbox.accept(new Event.Guarded(word)));
     this.worker = new Worker(e -> say(new GuardWord.Said(0, "the daemon's side of the guards: " + e)));
     this.armoury = new Armoury(cells, seats, settings.runDir, settings.budget(), this::say);
     for (int i = 0; i < GUARDS; i++) {
@@ -385,10 +387,12 @@ public final class RealGuards implements Guards, AutoCloseable {
       Thread.currentThread().interrupt();
     }
     worker.close();
+    stalls.close();
   }
 
   private void say(GuardWord word) {
     inbox.accept(new Event.Guarded(word));
+    stalls.follow(word);
   }
 
   private Watchman.Events counted(Watchman.Events listener) {

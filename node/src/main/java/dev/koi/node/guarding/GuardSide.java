@@ -65,6 +65,9 @@ public final class GuardSide {
   /** The epoch whose suspension the daemon has had to end without the guards. */
   private Epoch killed = Epoch.NONE;
 
+  /** The latest word about a stalled disk; null if no cut has met one. */
+  private GuardWord.@Nullable DiskWait diskWait;
+
   /** The services at the last step. */
   private @Nullable RunnerState known;
 
@@ -168,6 +171,15 @@ public final class GuardSide {
   /** Whether the guards' cut has killed only what was frozen (SAFETY S5). */
   public boolean hasEndedSuspension() {
     return suspension.state() == Suspension.State.SUSPENDED && !killed.equals(guarding.epoch());
+  }
+
+  /** Whether the guards' cut waits for a process that waits for a disk. */
+  public boolean waitsForDisk() {
+    return guarding.isTheirs() && hasMetStalledDisk() && diskWait != null && diskWait.waits();
+  }
+
+  private boolean hasMetStalledDisk() {
+    return diskWait != null && diskWait.epoch().equals(guarding.epoch());
   }
 
   /** As of the last {@link #requestSuspension}. */
@@ -339,6 +351,10 @@ public final class GuardSide {
           case GuardWord.Entered w -> guarding.entered(w.epoch(), w.phase());
           case GuardWord.Lost w -> guarding.lost(w.guard());
           case GuardWord.Hello _, GuardWord.Said _, GuardWord.SuspensionChanged _ -> guarding;
+          case GuardWord.DiskWait w -> {
+            diskWait = w;
+            yield guarding;
+          }
         };
     if (word instanceof GuardWord.Armed || word instanceof GuardWord.Refused) {
       refusals.heard(guarding, now);
@@ -361,9 +377,10 @@ public final class GuardSide {
     if (guarding.stage() == before.stage()) {
       return;
     }
+    boolean stalled = hasMetStalledDisk();
     switch (guarding.stage()) {
-      case CONFIRMED -> diary.note(new HolderReason.GuardsDemoted(group, guarding.epoch()));
-      case UNCONFIRMED -> diary.note(new HolderReason.GuardsFailed(group, guarding.epoch()));
+      case CONFIRMED -> diary.note(new HolderReason.GuardsDemoted(group, guarding.epoch(), stalled));
+      case UNCONFIRMED -> diary.note(new HolderReason.GuardsFailed(group, guarding.epoch(), stalled));
       case FREE, ARMED, SWEEPING, FREEING, ENDING -> {}
     }
   }

@@ -103,7 +103,7 @@ public final class Watchmen {
         lost = gone.forGood() ? gone.why() : lost;
       }
       case GuardWord.Armed _, GuardWord.Refused _, GuardWord.Disarmed _, GuardWord.Entered _ -> {}
-      case GuardWord.SuspensionChanged _ -> {}
+      case GuardWord.SuspensionChanged _, GuardWord.DiskWait _ -> {}
     }
   }
 

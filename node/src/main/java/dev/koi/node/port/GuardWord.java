@@ -32,6 +32,9 @@ public sealed interface GuardWord {
   /** The state of the group's suspension has changed; {@link Guards#requestSuspension} reads it. */
   record SuspensionChanged(GroupName group) implements GuardWord {}
 
+  /** A process of a group that the guards cut has begun to wait for a disk, or none waits any more. */
+  record DiskWait(GroupName group, Epoch epoch, boolean waits) implements GuardWord {}
+
   /** For the log. */
   record Said(int guard, String text) implements GuardWord {}
 

@@ -1,11 +1,8 @@
 package dev.koi.node.real;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts.Launch;
 import java.io.File;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -21,7 +18,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
-import java.util.stream.Collectors;
 
 /**
  * Reports the checks of templates that are late while a disk stalls. A disk stalls if a thread that
@@ -39,7 +35,7 @@ final class DiskStallWatch implements AutoCloseable {
   private Set<Long> earlierChecks = Set.of();
 
   /** Only the sampler's thread uses it. */
-  private Set<String> earlierSleeps = Set.of();
+  private Set<DiskSleep> earlierSleeps = Set.of();
 
   DiskStallWatch(Consumer<Event> inbox) {
     this.inbox = inbox;
@@ -62,15 +58,15 @@ final class DiskStallWatch implements AutoCloseable {
 
   private void sample(Map<Long, String> late, OptionalLong launcher) {
     late.values().removeIf(folder -> !Files.exists(Path.of(folder, ".template")));
-    Set<String> sleeps = late.isEmpty() ? Set.of() : readSleeps(launcher);
+    Set<DiskSleep> sleeps = late.isEmpty() ? Set.of() : readSleeps(launcher);
     if (!Collections.disjoint(sleeps, earlierSleeps)) {
       late.keySet().forEach(id -> inbox.accept(new Event.DiskStalled(id)));
     }
     earlierSleeps = sleeps;
   }
 
-  private static Set<String> readSleeps(OptionalLong launcher) {
-    Set<String> sleeps = new HashSet<>();
+  private static Set<DiskSleep> readSleeps(OptionalLong launcher) {
+    Set<DiskSleep> sleeps = new HashSet<>();
     try {
       launcher.stream()
           .mapToObj(ProcessHandle::of)
@@ -83,28 +79,11 @@ final class DiskStallWatch implements AutoCloseable {
     return sleeps;
   }
 
-  private static void addSleeps(long pid, Set<String> sleeps) {
+  private static void addSleeps(long pid, Set<DiskSleep> sleeps) {
     File[] tasks = new File("/proc/" + pid + "/task").listFiles();
     for (File task : tasks == null ? new File[0] : tasks) {
-      try {
-        String status = Files.readString(Path.of(task.getPath(), "status"), ISO_8859_1);
-        uninterruptibleSleep(status).ifPresent(sleeps::add);
-      } catch (IOException _) {
-        // The thread has ended.
-      }
+      DiskSleep.of(task.toPath()).ifPresent(sleeps::add);
     }
-  }
-
-  /** Identifies a sleep in proc_pid_status(5). On a disk that is only busy, the count rises. */
-  static Optional<String> uninterruptibleSleep(String status) {
-    if (!status.contains("\nState:\tD")) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        status
-            .lines()
-            .filter(line -> line.startsWith("Pid:") || line.startsWith("voluntary_ctxt_switches:"))
-            .collect(Collectors.joining()));
   }
 
   @Override

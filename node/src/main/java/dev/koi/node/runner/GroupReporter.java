@@ -123,6 +123,7 @@ final class GroupReporter {
     selfReport.level(orders == null ? 0 : orders.level());
     selfReport.continuity(worker.interruption().continuity());
     selfReport.suspension(suspension.problems(group, now));
+    selfReport.cutWaitsForDisk(guards.waitsForDisk());
     selfReport.disk(fencing.access().problem());
     boolean complete = !rollout.isIncomplete() || holds;
     boolean willing =

@@ -676,6 +676,7 @@ public final class GroupSupervisor {
       case GuardWord.Disarmed w -> deliver(workers.get(w.group()), tell);
       case GuardWord.Entered w -> deliver(workers.get(w.group()), tell);
       case GuardWord.SuspensionChanged w -> deliver(workers.get(w.group()), tell);
+      case GuardWord.DiskWait w -> deliver(workers.get(w.group()), tell);
       case GuardWord.Lost _ -> workers.values().forEach(worker -> deliver(worker, tell));
       case GuardWord.Hello _, GuardWord.Said _ -> {}
     }

@@ -50,6 +50,7 @@ final class SelfReport {
   private Duration prepareTimeout = Duration.ZERO;
   private @Nullable ServiceProblem conflict;
   private @Nullable ServiceProblem disk;
+  private boolean cutWaitsForDisk;
   private List<ServiceProblem> suspensionProblems = List.of();
   private @Nullable ReplicaReport replica;
   private List<ServiceProblem> replicaProblems = List.of();
@@ -96,6 +97,13 @@ final class SelfReport {
   void disk(@Nullable ServiceProblem problem) {
     if (!Objects.equals(problem, disk)) {
       disk = problem;
+      basis = null;
+    }
+  }
+
+  void cutWaitsForDisk(boolean waits) {
+    if (waits != cutWaitsForDisk) {
+      cutWaitsForDisk = waits;
       basis = null;
     }
   }
@@ -162,7 +170,9 @@ final class SelfReport {
     Duration failed = services.sinceFailure(now);
     if (latest == null || !next.isSameAs(basis) || (validUntil != null && !now.isBefore(validUntil))) {
       basis = next;
-      update(RunnerProblems.of(services, settings, self.settings().name().text(), now));
+      String node = self.settings().name().text();
+      RunnerProblems found = RunnerProblems.of(services, settings, node, now);
+      update(cutWaitsForDisk ? found.withStalledDisk(group, node) : found);
       Moment slow = services.reportValidUntil(now);
       Moment problems = scriptProblems.validUntil();
       validUntil = slow == null || (problems != null && problems.isBefore(slow)) ? problems : slow;

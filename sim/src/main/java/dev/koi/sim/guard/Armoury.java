@@ -263,7 +263,7 @@ final class Armoury implements Guards {
         }
       }
       case GuardWord.Entered _, GuardWord.SuspensionChanged _ -> tellPhases();
-      case GuardWord.Said _, GuardWord.Lost _ -> say(word);
+      case GuardWord.Said _, GuardWord.Lost _, GuardWord.DiskWait _ -> say(word);
     }
   }
 

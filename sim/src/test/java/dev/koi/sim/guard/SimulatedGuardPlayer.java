@@ -230,7 +230,8 @@ final class SimulatedGuardPlayer {
           case GuardWord.SuspensionChanged _ -> throw new AssertionError("no transcript suspends");
           case GuardWord.Entered entered ->
               "enters " + entered.phase().name().toLowerCase(Locale.ROOT);
-          case GuardWord.Hello _, GuardWord.Said _, GuardWord.Lost _ -> "says " + word;
+          case GuardWord.Hello _, GuardWord.Said _, GuardWord.Lost _, GuardWord.DiskWait _ ->
+              "says " + word;
         });
   }
 

@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-class DiskStallWatchTest {
+class DiskSleepTest {
 
-  private static Optional<String> sleep(String state, int pid, int switches) {
-    return DiskStallWatch.uninterruptibleSleep(
+  private static Optional<DiskSleep> sleep(String state, int pid, int switches) {
+    return DiskSleep.parse(
         "Name:\tserver\nState:\t%s\nPid:\t%d\nvoluntary_ctxt_switches:\t%d\n"
             .formatted(state, pid, switches));
   }
