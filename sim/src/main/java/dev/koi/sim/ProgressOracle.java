@@ -1,8 +1,11 @@
 package dev.koi.sim;
 
+import dev.koi.core.elector.GroupReplicas;
+import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.replication.OtherZone;
+import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicaSet;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.wire.api.ApiJson;
@@ -143,14 +146,14 @@ final class ProgressOracle {
     boolean due =
         majority != null
             && suspensions.size() >= MAX_SUSPENSIONS
-            && successors(majority).stream().anyMatch(node -> !wasUnsteady(node));
+            && !successors(majority).isEmpty();
     tolerated = due ? tolerated : now;
   }
 
   /** The nodes that would take writes, if the group were theirs. */
   private List<SimNode> successors(List<SimNode> majority) {
     return stage.nodes().stream()
-        .filter(node -> couldServe(node, majority))
+        .filter(node -> couldServe(node, majority) && (suspensions.isEmpty() || !wasUnsteady(node)))
         .filter(node -> data.replicas().isEmpty() || (isProven(majority) && !lacksStandbys(node)))
         .toList();
   }
@@ -194,14 +197,33 @@ final class ProgressOracle {
     if (set == null) {
       return false;
     }
-    List<String> answering =
-        stage.nodes().stream()
-            .filter(node -> faults.reachesAll(node, majority))
-            .map(SimNode::name)
+    SimReplica last =
+        data.replicas().stream()
+            .filter(each -> each.name().equals(set.master().name().text()))
+            .findFirst()
+            .orElseThrow();
+    List<SimReplica> answering =
+        data.replicas().stream()
+            .filter(each -> faults.reachesAll(data.node(each), majority))
             .toList();
-    return answering.contains(set.master().name().text())
-        || set.members().stream().filter(node -> answering.contains(node.name().text())).count()
+    List<String> members = set.members().stream().map(node -> node.name().text()).toList();
+    return answering.contains(last)
+        || answering.stream()
+                .filter(
+                    each -> members.contains(each.name()) && hasStoredFollow(data.node(each), set))
+                .count()
             >= set.quorum();
+  }
+
+  /**
+   * SAFETY D3: a daemon that died just after {@code follow} does not know that its data has not
+   * diverged.
+   */
+  private static boolean hasStoredFollow(SimNode node, ReplicaSet set) {
+    Inspection seen = node.inspect();
+    Peer own = seen == null ? null : seen.heard().peer(seen.card().id());
+    ReplicaReport report = own == null ? null : GroupReplicas.report(own, GroupName.DEFAULT);
+    return report != null && !report.wiped() && report.lineage().equals(set.epoch());
   }
 
   /**

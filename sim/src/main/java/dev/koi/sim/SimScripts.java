@@ -478,7 +478,7 @@ final class SimScripts {
       scene.tally().suspensions += freezes ? 1 : 0;
       scene.tally().resumptions += freezes ? 0 : 1;
     }
-    services.forEach(service -> service.updateFrozen(frozen::contains));
+    services.forEach(service -> service.updateFrozen(frozen::contains, hasFrozenTree()));
     frozen.takeDeferred().forEach(step -> scene.timeline().after(chance.micros(50, 20_000), step));
   }
 

@@ -44,10 +44,11 @@ final class SimService {
   private Oracle.@Nullable Master master;
   private GroupName group;
 
-  /** When it was last started or checked, plus the time for which it was frozen since. */
+  /** When it was last started or checked, plus the time for which its group was suspended since. */
   private long checked;
 
-  private long frozenSince;
+  private boolean suspended;
+  private long suspendedSince;
 
   SimService(Scene scene, String node, Shape.Service shape, GroupName group, String folder) {
     this.group = group;
@@ -132,16 +133,17 @@ final class SimService {
 
   /** How long it has run since {@code status} last did. */
   long uncheckedFor() {
-    return started && !frozen && !isAddress() ? scene.now() - checked : 0;
+    return started && !suspended && !isAddress() ? scene.now() - checked : 0;
   }
 
   /** A tree was frozen or thawed. */
-  void updateFrozen(Predicate<SimProcess> isFrozen) {
+  void updateFrozen(Predicate<SimProcess> isFrozen, boolean groupSuspended) {
+    checked += suspended ? scene.now() - Math.max(checked, suspendedSince) : 0;
+    suspended = groupSuspended;
+    suspendedSince = scene.now();
     boolean was = frozen;
     frozen =
         shape.carrier() != Shape.Carrier.NONE && !carriers.isEmpty() && carriers.stream().allMatch(isFrozen);
-    frozenSince = frozen && !was ? scene.now() : frozenSince;
-    checked += was && !frozen ? scene.now() - Math.max(checked, frozenSince) : 0;
     if (master != null && frozen && !was) {
       scene.oracle().demoted(scene.now(), group, master);
     } else if (master != null && was && !frozen) {
@@ -236,6 +238,7 @@ final class SimService {
 
   /** The machine loses power. */
   void powerOff() {
+    suspended = false;
     started = false;
     frozen = false;
     carriers.clear();

@@ -74,7 +74,7 @@ class GroupStatusTest {
 
     StatusView status = cluster.status();
     assertThat(status.verdict()).isEqualTo(Verdict.OK);
-    assertThat(status.level()).isEqualTo(6);
+    assertThat(status.level()).isEqualTo(7);
     assertThat(status.problems()).noneMatch(problem -> problem.text().contains("web"));
     assertThat(status.nodes())
         .extracting(StatusView.Node::state)

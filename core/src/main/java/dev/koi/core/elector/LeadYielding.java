@@ -1,11 +1,13 @@
 package dev.koi.core.elector;
 
 import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.heard.BrokenPaths;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -13,7 +15,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a witness that leads passes the lead to an elector that runs services, and to which.
+ * Decides when a leader passes the lead on, and to which elector: a witness to one that runs
+ * services, and a leader that depends on relays to one that does not.
  */
 public final class LeadYielding {
 
@@ -71,6 +74,40 @@ public final class LeadYielding {
         chosen = peer;
       }
     }
+    return pass(chosen, at);
+  }
+
+  /**
+   * Who is to lead because this leader reaches its majority only through relays; null if nobody is.
+   * The master could otherwise be two relays away from it, and not be heard (SAFETY L2).
+   */
+  public @Nullable Peer betterConnected(Situation at, int quorum, Predicate<Peer> isReady) {
+    Peer self = at.heard().peer(at.settings().self());
+    if (self == null
+        || self.health().brokenPaths().isEmpty()
+        || directElectors(self, at) >= quorum
+        || (tried != null && at.now().since(tried).compareTo(RETRY) < 0)) {
+      return null;
+    }
+    return pass(
+        at.heard().freshElectors(at.now(), at.settings().patience()).stream()
+            .filter(
+                peer ->
+                    isReady.test(peer) && isSteady(peer, at) && directElectors(peer, at) >= quorum)
+            .max(Comparator.comparingLong(peer -> directElectors(peer, at)))
+            .orElse(null),
+        at);
+  }
+
+  /** With the node itself. */
+  private static long directElectors(Peer node, Situation at) {
+    return at.heard().electors().stream()
+        .filter(peer -> !peer.card().distant() && !BrokenPaths.isBroken(node, peer))
+        .filter(peer -> peer.id().equals(node.id()) || node.heartbeat().hears().contains(peer.id()))
+        .count();
+  }
+
+  private @Nullable Peer pass(@Nullable Peer chosen, Situation at) {
     if (chosen != null) {
       lastChoice = chosen.id();
       tried = at.now();

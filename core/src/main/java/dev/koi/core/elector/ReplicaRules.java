@@ -83,6 +83,7 @@ final class ReplicaRules {
     List<Replica> candidates = new ArrayList<>();
     Set<Replica> lastResort = new TreeSet<>();
     Set<Replica> unusable = new TreeSet<>();
+    Set<Replica> replaced = new TreeSet<>();
     // A node that clients can use is worth no further lost write.
     boolean losesNothing = replicas.lagLimit() == null && !group.acceptsLoss();
     for (Peer peer : placement.rankApartFromData(name)) {
@@ -91,9 +92,12 @@ final class ReplicaRules {
         candidates.add(node);
       }
       if (fitness.fitnessApartFromData(peer, name) instanceof Fitness.NotTaken
-          || placement.isUnprepared(name, peer)
-          || (losesNothing && (UnsteadyMaster.problem(peer, name) != null || isCutOff(node)))) {
+          || placement.isUnprepared(name, peer)) {
         lastResort.add(node);
+      }
+      if (losesNothing && (UnsteadyMaster.problem(peer, name) != null || isCutOff(node))) {
+        lastResort.add(node);
+        replaced.add(node);
       }
       if (losesNothing && (Placement.isUnusable(name, peer) || peer.health().unsteady())) {
         unusable.add(node);
@@ -135,6 +139,16 @@ final class ReplicaRules {
             distant());
     timers = ReplicaTimers.ofVacancy(succession.isDecidable() ? since : null);
     Succession.Outcome outcome = succession.decide(at.now().since(since));
+    if (outcome instanceof Succession.Grant grant
+        && target == null
+        && replaced.contains(grant.to())
+        && at.now().since(since).compareTo(Succession.WAIT_FOR_MOVE) < 0) {
+      List<NodeName> soon = notReadyYet(fitness, candidates);
+      outcome =
+          soon.isEmpty()
+              ? outcome
+              : new Succession.Wait(new Blocker.Collecting(soon), Succession.WAIT_FOR_MOVE);
+    }
     passedOver = outcome instanceof Succession.Grant grant ? succession.passedOver(grant) : null;
     if (outcome instanceof Succession.Wait wait && wait.limit() != null) {
       recheck = since.plus(wait.limit());
@@ -152,6 +166,20 @@ final class ReplicaRules {
       return new Succession.Wait(new Blocker.Unverified(few.missing()), null);
     }
     return outcome;
+  }
+
+  /**
+   * The replicas that have every write, and will be candidates once their status has seen the
+   * vacancy.
+   */
+  private List<NodeName> notReadyYet(Candidates fitness, List<Replica> candidates) {
+    return at.heard().reporting(name).stream()
+        .filter(peer -> fitness.mayServeOnceVacant(peer, name, true))
+        .map(GroupReplicas::replica)
+        .filter(node -> !candidates.contains(node))
+        .filter(node -> replicas.survey().asCandidate(node) instanceof Condition.Usable)
+        .map(Replica::name)
+        .toList();
   }
 
   /** The distant nodes that are no candidates, or only by the consent to a loss. */
@@ -205,29 +233,26 @@ final class ReplicaRules {
   @Nullable ReplicaSet nextSet(ReplicaSet set) {
     SortedMap<Replica, Moment> unusable = new TreeMap<>();
     Set<Replica> overdue = new TreeSet<>();
-    boolean counts = !isInterrupted(set.master());
+    Held.Continuity master = continuity(set.master());
     SortedMap<Replica, StandbyOutage> outages = new TreeMap<>();
     for (Replica node : set.promoted() ? set.sync().standbys() : Set.<Replica>of()) {
       Condition standby = replicas.heard().standby(node, set.epoch());
       Duration grace = SetChanges.grace(standby);
-      StandbyOutage outage = timers.outages().get(node);
-      outage = outage == null ? null : outage.next(grace == null, at.now());
-      if (outage == null && grace != null && !isSilent(set.master())) {
-        outage = new StandbyOutage(graceBegins(), null);
-      }
+      StandbyOutage outage =
+          StandbyOutage.next(timers.outages().get(node), grace == null, master, at.now());
       if (outage == null) {
         continue;
       }
       outages.put(node, outage);
-      Moment due = outage.limit(standby);
-      if (grace != null && counts) {
+      Moment due = outage.limit();
+      if (grace != null && master == Held.Continuity.STEADY) {
         Moment since = timers.unusable().getOrDefault(node, graceBegins());
         unusable.put(node, since);
-        due = due.min(since.plus(grace));
+        due = due == null ? since.plus(grace) : due.min(since.plus(grace));
       }
-      if (at.now().isBefore(due)) {
+      if (due != null && at.now().isBefore(due)) {
         recheck = recheck == null ? due : recheck.min(due);
-      } else {
+      } else if (due != null) {
         overdue.add(node);
       }
     }
@@ -254,35 +279,53 @@ final class ReplicaRules {
    * standby could take them (SAFETY L2).
    */
   boolean isMasterCutOff(ReplicaSet set) {
+    Peer master = at.heard().peer(set.master().id());
+    ReplicaReport report = master == null ? null : GroupReplicas.report(master, name);
+    if (!waitsForStandby || master == null || report == null) {
+      return false;
+    }
     HeardReplicas heard = replicas.heard();
+    ReplicationPolicy policy = report.policy();
+    // If all its paths flap, none is broken for long, and no standby stays connected.
+    boolean flaps =
+        master.health().unsteady()
+            && policy.waitsForLostStandbys()
+            && usableStandbys(set) < set.sync().count();
     Candidates candidates = new Candidates(at);
-    return waitsForStandby
-        && isCutOff(set.master())
+    return (flaps || isCutOff(set.master()))
         && at.heard().reporting(name).stream()
+            .filter(peer -> !peer.health().unsteady() && UnsteadyMaster.problem(peer, name) == null)
+            .filter(peer -> GroupReplicas.hasFollowed(peer, name, set))
+            .filter(peer -> candidates.mayServeOnceVacant(peer, name, true))
+            // During a roll-out the standby's own policy may already be another one.
             .anyMatch(
-                peer ->
-                    GroupReplicas.hasFollowed(peer, name, set)
-                        && candidates.mayServeOnceVacant(peer, name, true)
-                        && UnsteadyMaster.problem(peer, name) == null
-                        // During a roll-out the standby's own policy may already be another one.
-                        && !heard.lacksStandbys(GroupReplicas.replica(peer), policy(set.master())));
+                peer -> !heard.lacksStandbys(GroupReplicas.replica(peer), policy, set.master()));
+  }
+
+  private long usableStandbys(ReplicaSet set) {
+    return set.sync().standbys().stream()
+        .filter(node -> replicas.heard().standby(node, set.epoch()) instanceof Condition.Usable)
+        .count();
   }
 
   private boolean isCutOff(Replica node) {
     HeardReplicas heard = replicas.heard();
-    return heard.broken().containsKey(node) && heard.lacksStandbys(node, policy(node));
+    return heard.broken().containsKey(node) && heard.lacksStandbys(node, policy(node), node);
   }
 
   private ReplicationPolicy policy(Replica heardNode) {
     return Objects.requireNonNull(replicas.heard().report(heardNode)).policy();
   }
 
-  /** Whether a standby may be unusable only because its master is or was away (SAFETY S7). */
-  private boolean isInterrupted(Replica master) {
+  /**
+   * Unless it is steady, a standby may be unusable only because of its master (SAFETY S7). Null:
+   * silent.
+   */
+  private Held.@Nullable Continuity continuity(Replica master) {
     Peer peer = at.heard().peer(master.id());
     GroupReport report = peer == null ? null : peer.group(name);
     Held held = report == null ? null : report.held();
-    return isSilent(master) || (held != null && held.continuity() != Held.Continuity.STEADY);
+    return isSilent(master) ? null : held == null ? Held.Continuity.STEADY : held.continuity();
   }
 
   private boolean isSilent(Replica master) {

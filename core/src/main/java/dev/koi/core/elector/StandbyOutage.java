@@ -1,6 +1,6 @@
 package dev.koi.core.elector;
 
-import dev.koi.core.replication.Condition;
+import dev.koi.core.message.Held;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -10,37 +10,41 @@ import org.jspecify.annotations.Nullable;
  * for a moment, or the master is interrupted, so this limits the sum of them (SAFETY S7).
  *
  * @param usableSince null while it is not usable
+ * @param master how the master was when it was last looked at; null if it was silent
+ * @param changes how often the standby or the master has come or gone, up to the limit
  */
-public record StandbyOutage(Moment began, @Nullable Moment usableSince) {
+public record StandbyOutage(
+    Moment began, @Nullable Moment usableSince, Held.@Nullable Continuity master, int changes) {
 
   private static final Duration ENDS_AFTER = Duration.ofSeconds(2);
+  private static final Duration LIMIT = Duration.ofSeconds(15);
 
-  /** A standby that cannot be reached is not merely waiting for its next attempt to connect. */
-  private static final Duration LIMIT_UNREACHED = Duration.ofSeconds(15);
+  /** More than one interruption causes, however long it is. */
+  private static final int MAX_CHANGES = 6;
 
-  /** Longer than the longest suspension and the reconnection after it. */
-  private static final Duration LIMIT = Duration.ofSeconds(75);
-
-  /** The outage after the standby was looked at; null if it has ended. */
-  @Nullable StandbyOutage next(boolean usable, Moment now) {
-    if (usableSince == null) {
-      return usable ? new StandbyOutage(began, now) : this;
+  /** The outage after this look at standby and master; null if there is none. */
+  static @Nullable StandbyOutage next(
+      @Nullable StandbyOutage last, boolean usable, Held.@Nullable Continuity master, Moment now) {
+    if (last == null
+        || (last.usableSince != null && !now.isBefore(last.usableSince.plus(ENDS_AFTER)))) {
+      return usable ? null : new StandbyOutage(now, null, master, 0);
     }
-    if (!now.isBefore(usableSince.plus(ENDS_AFTER))) {
-      return null;
+    if (usable == (last.usableSince != null) && master == last.master) {
+      return last;
     }
-    return usable ? this : new StandbyOutage(began, null);
+    Moment usableSince = !usable ? null : last.usableSince == null ? now : last.usableSince;
+    return new StandbyOutage(
+        last.began, usableSince, master, Math.min(last.changes + 1, MAX_CHANGES));
   }
 
   /**
-   * When it ends, or when the master stops waiting for a standby in this condition at the latest.
+   * When it ends if the standby is usable, and else when the master stops waiting; null if it has
+   * no limit.
    */
-  Moment limit(Condition standby) {
+  @Nullable Moment limit() {
     if (usableSince != null) {
       return usableSince.plus(ENDS_AFTER);
     }
-    boolean unreached =
-        standby instanceof Condition.NotHeard || standby instanceof Condition.CutOff;
-    return began.plus(unreached ? LIMIT_UNREACHED : LIMIT);
+    return changes < MAX_CHANGES ? null : began.plus(LIMIT);
   }
 }

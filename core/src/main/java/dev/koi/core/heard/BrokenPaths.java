@@ -30,7 +30,7 @@ public final class BrokenPaths {
   private static final Duration REPORTED_FOR = Duration.ofSeconds(1);
 
   private final NodeId self;
-  private final SortedMap<NodeId, Moment> suspected = new TreeMap<>();
+  private final SortedMap<NodeId, Suspicion> suspected = new TreeMap<>();
   private final SortedMap<NodeId, Moment> lastBroken = new TreeMap<>();
 
   /**
@@ -43,6 +43,8 @@ public final class BrokenPaths {
 
     public static final Routes DIRECT = new Routes(List.of(), List.of());
   }
+
+  private record Suspicion(Moment since, Moment last) {}
 
   public BrokenPaths(NodeId self) {
     this.self = self;
@@ -70,8 +72,7 @@ public final class BrokenPaths {
     for (Peer relay : heard.freshElectors(now, patience)) {
       if (relay.id().equals(self)
           || relay.card().highWater().level() < FeatureLevel.RELAYS
-          || !direct.test(relay)
-          || (listed && !hears(relay, self))) {
+          || !direct.test(relay)) {
         continue;
       }
       relays.add(relay.id());
@@ -84,15 +85,28 @@ public final class BrokenPaths {
                 : peer.card().elector();
         // Two runners need not have each other's addresses.
         boolean expected = !id.equals(self) && (elector || ofElector || known.test(id));
-        if (expected && isMissing(peer, relay.id(), direct, listed && (elector || ofElector))) {
+        if (expected
+            && (!listed || hears(relay, self))
+            && isMissing(peer, relay.id(), direct, listed && (elector || ofElector))) {
           missing.add(id);
         }
       }
     }
-    // When a node fails, the others miss it at slightly different times.
-    suspected.keySet().retainAll(missing);
+    // When a node fails, the others miss it at slightly different times. A relay whose own path
+    // flaps hears
+    // it only now and then.
+    suspected
+        .entrySet()
+        .removeIf(
+            each ->
+                !missing.contains(each.getKey())
+                    && !(isReported(each.getValue().last, now)
+                        && isSilent(heard.peer(each.getKey()), direct)));
     for (NodeId id : missing) {
-      if (now.since(suspected.computeIfAbsent(id, _ -> now)).compareTo(patience) >= 0) {
+      Suspicion before = suspected.get(id);
+      Moment since = before == null ? now : before.since;
+      suspected.put(id, new Suspicion(since, now));
+      if (now.since(since).compareTo(patience) >= 0) {
         lastBroken.put(id, now);
       }
     }
@@ -117,6 +131,10 @@ public final class BrokenPaths {
         && (!direct.test(peer) || (listed && hears(peer, relay) && !hears(peer, self)));
   }
 
+  private static boolean isSilent(@Nullable Peer peer, Predicate<Peer> direct) {
+    return peer == null || !direct.test(peer);
+  }
+
   private static boolean isReported(Moment broken, Moment now) {
     return now.since(broken).compareTo(REPORTED_FOR) < 0;
   }
@@ -125,7 +143,13 @@ public final class BrokenPaths {
     return peer.heartbeat().hears().contains(node);
   }
 
-  /** What this node reports, for status and for {@link #isBroken}. */
+  /** Whether this node's path to that one is broken. */
+  public boolean isBroken(NodeId node, Moment now) {
+    Moment last = lastBroken.get(node);
+    return last != null && isReported(last, now);
+  }
+
+  /** What this node reports, for status and for {@link #isBroken(Peer, Peer)}. */
   public List<Finding> findings(Heard heard, Duration patience, Moment now) {
     List<String> names = new ArrayList<>();
     lastBroken.forEach(

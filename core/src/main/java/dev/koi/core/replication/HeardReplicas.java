@@ -61,14 +61,20 @@ public record HeardReplicas(
   /**
    * Whether writes to this node as master would wait, because it reaches too few of the heard
    * replicas.
+   *
+   * @param absent a replica that does not count
    */
-  public boolean lacksStandbys(Replica master, ReplicationPolicy policy) {
-    if (policy.hasSyncScript() && !policy.blocks()) {
+  public boolean lacksStandbys(Replica master, ReplicationPolicy policy, Replica absent) {
+    if (!policy.waitsForLostStandbys()) {
       return false;
     }
     List<Replica> standbys =
         reports.keySet().stream()
-            .filter(node -> !node.equals(master) && !SetChanges.isBarred(node, this))
+            .filter(
+                node ->
+                    !node.equals(master)
+                        && !node.equals(absent)
+                        && !SetChanges.isBarred(node, this))
             .filter(node -> !broken.getOrDefault(master, Set.of()).contains(node))
             .toList();
     ZoneName zone = zones.get(master);

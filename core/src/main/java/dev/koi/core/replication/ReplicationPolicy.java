@@ -40,4 +40,9 @@ public record ReplicationPolicy(
   public ReplicationPolicy(int syncReplicas, boolean blocks, boolean hasSyncScript) {
     this(syncReplicas, blocks, hasSyncScript, true, null);
   }
+
+  /** Whether koi cannot let the master go on with fewer standbys. */
+  public boolean waitsForLostStandbys() {
+    return blocks || !hasSyncScript;
+  }
 }

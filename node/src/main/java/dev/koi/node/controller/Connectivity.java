@@ -5,6 +5,7 @@ import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.heard.BrokenPaths;
 import dev.koi.core.heard.LeaderContact;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.problem.Finding;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
@@ -57,6 +58,18 @@ public final class Connectivity {
               now));
       links.setPassesOn(self.isElector() && state.highWater().level() >= FeatureLevel.RELAYS);
     }
+  }
+
+  /**
+   * Whether this follower would pass the holder's renewal on over a relay as well. The leader does
+   * not hear such a holder, so it could not release its standbys (SAFETY L2).
+   */
+  public boolean isDetour(NodeId holder, Moment now) {
+    NodeId leader = state.leader();
+    return leader != null
+        && !leader.equals(self.id())
+        && !holder.equals(self.id())
+        && (paths.isBroken(holder, now) || paths.isBroken(leader, now));
   }
 
   public List<Finding> findings(Moment now) {

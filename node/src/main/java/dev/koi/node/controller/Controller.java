@@ -450,8 +450,14 @@ public final class Controller {
   }
 
   private void yieldLead(Situation at) {
+    Peer central = yielding.betterConnected(at, agreement.needed(), agreement::isReadyToLead);
     boolean distant = self.isDistant();
-    if (distant || self.configuration().node().yieldsLead()) {
+    if (central != null) {
+      diary.info(
+          central.card().name()
+              + " takes over as leader: this node has no direct path to a majority");
+      agreement.letLead(central);
+    } else if (distant || self.configuration().node().yieldsLead()) {
       Peer next =
           yielding.successor(
               at, peer -> !(distant && peer.card().distant()) && agreement.isReadyToLead(peer));

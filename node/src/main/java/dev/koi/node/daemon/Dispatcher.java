@@ -390,6 +390,9 @@ final class Dispatcher {
   }
 
   private boolean renewals(NodeId from, List<Message.Renew> batch, Moment now) {
+    if (node.connectivity.isDetour(from, now)) {
+      return false;
+    }
     boolean heartbeatDue = node.heartbeats.renewalArrived(from, now);
     node.controller.renew(from, batch, now);
     return heartbeatDue;
