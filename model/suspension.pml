@@ -10,7 +10,7 @@ bit ending; bit killed; bit frozen; bit address = 1;
 bit promoting;  /* a promote in the epoch's tree has passed its check */
 bit adding;     /* it is inside the system call that adds the address */
 bit writing;    /* a process is inside a write, for as long as the disk stalls */
-bit announced;  /* the cell says that a user's program may run: a declared service, or koi exec */
+bit announced;  /* the cell says that another program may run: an archiver, a declared service, or koi exec */
 bit foreign;    /* one does, so the write may have effects on other machines */
 bit decided;    /* the daemon has seen a live lease, and is about to set RESUMING */
 bit was_suspended;

@@ -58,20 +58,18 @@ static void remove_leftovers(const struct watch *w) {
 }
 
 /* SAFETY S3: a database that is still in the kernel freezes before it can acknowledge anything more. The
-   system call of a promote or of a user's program may itself have effects on other machines. */
-static bool may_have_more_than_databases(const struct watch *w, uint64_t suspension) {
-  return scope_in(suspension) != BASE_TREE || (suspension & SUSPENSION_NO_COMMANDS) == 0
-      || has_running_promote(w);
-}
-
+   system call of an archiver, a promote or a user's program may itself have effects on other machines. */
 static void complete_suspension(const struct watch *w, uint64_t suspension) {
-  if (may_have_more_than_databases(w, suspension) && !is_frozen(w, PROMOTED)) {
+  enum suspension_scope scope = scope_in(suspension);
+  bool writes_locally = scope == BASE_TREE && (suspension & SUSPENSION_LOCAL_WRITES) != 0;
+  bool awaits_epoch = !writes_locally || (suspension & SUSPENSION_NO_COMMANDS) == 0 || has_running_promote(w);
+  if (awaits_epoch && !is_frozen(w, PROMOTED)) {
     remove_leftovers(w);
     await_frozen(w, PROMOTED); /* until then a promote may add an address */
   }
   remove_leftovers(w);
-  if (scope_in(suspension) != DECLARED_TREES) return;
-  await_frozen(w, BASE);
+  if (scope >= BASE_TREE && !writes_locally) await_frozen(w, BASE);
+  if (scope != DECLARED_TREES) return;
   proc.file = open("/proc", O_RDONLY | O_DIRECTORY | O_CLOEXEC); /* the guard's has a shared position */
   if (proc.file < 0 || escaped(false)) _exit(FREEZER_ESCAPED);
 }
@@ -85,7 +83,8 @@ static void act(const struct watch *w, uint64_t suspension) {
   if (thaws && lease_age(c) >= w->soft) return;
   write_in(w, PROMOTED, "cgroup.freeze", thaws ? "0" : "1");
   if (scope_in(suspension) >= BASE_TREE) write_in(w, BASE, "cgroup.freeze", thaws ? "0" : "1");
-  if (!thaws) complete_suspension(w, suspension);
+  /* The word is read again, because the daemon may have withdrawn LOCAL_WRITES before the freeze. */
+  if (!thaws) complete_suspension(w, c->suspension);
   for (uint64_t seen; is_same_state(seen = c->suspension, suspension);) {
     change_state(c, seen, thaws ? RUNNING : SUSPENDED);
   }

@@ -12,7 +12,7 @@ from harness import disks
 
 RUNNING, SUSPENDING, SUSPENDED, RESUMING = range(4)
 EPOCH_TREE, BASE_TREE, DECLARED_TREES = 4, 8, 12
-PERMIT, NO_COMMANDS, ONE_CHANGE = 16, 32, 256
+PERMIT, NO_COMMANDS, LOCAL_WRITES, ONE_CHANGE = 16, 32, 64, 256
 SOFT = 3000 * MILLI
 # It appends to a file of its own for as long as it runs.
 WRITER = "while :; do echo >>ticks-$$; sleep 0.05; done"
@@ -171,7 +171,7 @@ class StalledDiskTest(Suspendable):
         self.assertEqual(ticks, self.ticks(self.server))
 
     def test_a_database_is_suspended_and_acknowledges_nothing_when_its_disk_returns(self):
-        self.serve(BASE, BASE_TREE)
+        self.serve(BASE, BASE_TREE | LOCAL_WRITES)
         ticks = self.await_suspended()
         self.stall.close()
         events = Path(self.trees(), GROUP, "base/cgroup.events")
@@ -182,7 +182,7 @@ class StalledDiskTest(Suspendable):
         self.assert_run(self.server)
 
     def test_a_database_that_promote_has_started_resumes_before_its_disk_returns(self):
-        self.serve(PROMOTED, BASE_TREE | NO_COMMANDS)
+        self.serve(PROMOTED, BASE_TREE | LOCAL_WRITES | NO_COMMANDS)
         self.await_suspended()
         self.cell.renew()
         self.ask_to_resume()
@@ -191,7 +191,7 @@ class StalledDiskTest(Suspendable):
         self.assert_run(self.server)
 
     def test_a_revoked_database_is_released_only_when_its_disk_has_returned(self):
-        self.serve(BASE, BASE_TREE)
+        self.serve(BASE, BASE_TREE | LOCAL_WRITES)
         ticks = self.await_suspended()
         self.send("guard0", frame("C", 1, epoch_body(EPOCH)))
         self.eventually(lambda: "stop" in self.names(), "the cut has run its scripts")
@@ -201,14 +201,22 @@ class StalledDiskTest(Suspendable):
         self.assertFalse(lives(self.server))
         self.assertEqual(ticks, self.ticks(self.server))
 
+    def test_a_database_that_may_write_to_an_archive_is_cut(self):
+        self.serve(BASE, BASE_TREE | NO_COMMANDS)
+        self.assert_cut()
+
+    def test_a_database_that_may_write_to_an_archive_is_cut_if_promote_has_started_it(self):
+        self.serve(PROMOTED, BASE_TREE | NO_COMMANDS)
+        self.assert_cut()
+
     def test_a_declared_service_is_cut(self):
         self.serve(BASE, DECLARED_TREES | NO_COMMANDS)
         self.assert_cut()
 
     def test_what_may_be_a_command_of_koi_exec_is_cut(self):
-        self.serve(PROMOTED, BASE_TREE)
+        self.serve(PROMOTED, BASE_TREE | LOCAL_WRITES)
         self.assert_cut()
 
     def test_a_promote_that_still_runs_is_cut(self):
-        self.serve(PROMOTED, BASE_TREE | NO_COMMANDS, promote_ends=False)
+        self.serve(PROMOTED, BASE_TREE | LOCAL_WRITES | NO_COMMANDS, promote_ends=False)
         self.assert_cut()

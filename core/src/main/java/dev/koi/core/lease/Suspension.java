@@ -15,6 +15,7 @@ public record Suspension(long word) {
   private static final long SCOPE_BITS = 0b1100;
   private static final long PERMIT = 1 << 4;
   private static final long NO_COMMANDS = 1 << 5;
+  private static final long LOCAL_WRITES = 1 << 6;
   private static final long ONE_CHANGE = 1 << 8;
 
   /** How far the guards are. */
@@ -35,7 +36,9 @@ public record Suspension(long word) {
   public enum Scope {
     /** Only what was started under the epoch, because the group has nothing else but addresses. */
     EPOCH_TREE(0b0100),
-    /** Also the base tree, in which a database has found its server. */
+    /** Also the base tree, with databases that all say that they write only to their own files. */
+    LOCAL_DATABASES(0b1000),
+    /** The same with any other database, so the guards wait until every system call has ended. */
     BASE_TREE(0b1000),
     /** The same by a user's declaration, so no process may have left the trees. */
     DECLARED_TREES(0b1100);
@@ -48,7 +51,7 @@ public record Suspension(long word) {
 
     /** Whether it asks more of the guards than the other does. */
     public boolean isWiderThan(Scope other) {
-      return bits > other.bits;
+      return compareTo(other) > 0;
     }
   }
 
@@ -89,6 +92,11 @@ public record Suspension(long word) {
     return new Suspension(word | NO_COMMANDS);
   }
 
+  /** For a word of a predecessor: 0.5.0 keeps these bits without keeping them true (SAFETY S3). */
+  public Suspension inherited() {
+    return new Suspension(word & ~(NO_COMMANDS | LOCAL_WRITES));
+  }
+
   /**
    * The word that the daemon stores. The scope stays while trees may be frozen, because the thaw
    * needs it.
@@ -97,9 +105,10 @@ public record Suspension(long word) {
    * @param resume whether a promotion could begin now (SAFETY S4)
    */
   public Suspension requested(@Nullable Scope permit, boolean resume) {
-    long next = word & ~PERMIT;
+    long next = word & ~(PERMIT | LOCAL_WRITES);
     if (permit != null && (!isActive() || (word & SCOPE_BITS) == permit.bits)) {
       next = (next & ~SCOPE_BITS) | permit.bits | PERMIT;
+      next |= permit == Scope.LOCAL_DATABASES ? LOCAL_WRITES : 0;
     }
     Suspension permitted = new Suspension(next);
     return resume && isActive() && state() != State.RESUMING

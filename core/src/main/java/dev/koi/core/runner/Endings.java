@@ -41,6 +41,7 @@ final class Endings {
         Findings found =
             said.findings()
                 .withReported(reported, FactLines.read(report.lastLines()), freezable)
+                .withLocalWrites(report.lastLines().contains(ScriptLines.LOCAL_WRITES))
                 .withLacks(Lack.read(report.lastLines()))
                 .withCertificate(FactLines.last(ScriptLines.CERTIFICATE, report.lastLines()));
         yield said.ranksOnly()

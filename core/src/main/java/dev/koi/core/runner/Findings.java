@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  *     time before
  * @param stableAt when these are forgotten unless another follows; null if there was none
  * @param freezable whether its last status has found the server in the group's process trees
+ * @param writesLocally whether its last status, with the present settings, has said so
  * @param lacks what its last status says that production still needs
  * @param certificate what its last status says that the server has loaded; null if nothing
  */
@@ -26,11 +27,12 @@ record Findings(
     int interruptions,
     @Nullable Moment stableAt,
     boolean freezable,
+    boolean writesLocally,
     List<Lack> lacks,
     @Nullable String certificate) {
 
   static final Findings NONE =
-      new Findings(List.of(), ReplicaFacts.NONE, 0, null, false, List.of(), null);
+      new Findings(List.of(), ReplicaFacts.NONE, 0, null, false, false, List.of(), null);
 
   /** A single crash that a restart has cured is no lasting problem. */
   private static final int UNSTABLE_FROM = 3;
@@ -46,19 +48,29 @@ record Findings(
   Findings withReported(List<ServiceProblem> next, ReplicaFacts nextFacts, boolean inTrees) {
     return next.equals(reported) && nextFacts.equals(facts) && inTrees == freezable
         ? this
-        : new Findings(next, nextFacts, interruptions, stableAt, inTrees, lacks, certificate);
+        : new Findings(
+            next, nextFacts, interruptions, stableAt, inTrees, writesLocally, lacks, certificate);
+  }
+
+  Findings withLocalWrites(boolean next) {
+    return next == writesLocally
+        ? this
+        : new Findings(
+            reported, facts, interruptions, stableAt, freezable, next, lacks, certificate);
   }
 
   Findings withLacks(List<Lack> next) {
     return next.equals(lacks)
         ? this
-        : new Findings(reported, facts, interruptions, stableAt, freezable, next, certificate);
+        : new Findings(
+            reported, facts, interruptions, stableAt, freezable, writesLocally, next, certificate);
   }
 
   Findings withCertificate(@Nullable String next) {
     return Objects.equals(next, certificate)
         ? this
-        : new Findings(reported, facts, interruptions, stableAt, freezable, lacks, next);
+        : new Findings(
+            reported, facts, interruptions, stableAt, freezable, writesLocally, lacks, next);
   }
 
   /** The service has stopped, or left the master's role, without an order. */
@@ -72,6 +84,7 @@ record Findings(
         Math.min(earlier + 1, UNSTABLE_FROM),
         now.plus(window),
         freezable,
+        writesLocally,
         lacks,
         certificate);
   }

@@ -25,6 +25,9 @@ public final class ScriptLines {
   /** A database's status has found the server in the group's process trees (SAFETY S1). */
   static final String FREEZABLE = "KOI_FREEZABLE";
 
+  /** A database's status knows of no archiver or backup that may write elsewhere (SAFETY S3). */
+  static final String LOCAL_WRITES = "KOI_LOCAL_WRITES";
+
   /** Names the files in the folder tls that the server has loaded. */
   static final String CERTIFICATE = "KOI_CERTIFICATE";
 
@@ -52,6 +55,7 @@ public final class ScriptLines {
         || text(CERTIFICATE, line) != null
         || line.equals(RECHECK)
         || line.equals(FREEZABLE)
+        || line.equals(LOCAL_WRITES)
         || FactLines.isFact(line);
   }
 

@@ -159,10 +159,11 @@ record ServiceRun(
     return new ServiceReport(name(), phase.shown(), action, failed, shown);
   }
 
+  /** Other settings may add an archive (SAFETY S3). */
   ServiceRun with(ServiceSpec nextSpec, boolean nextGone) {
     return new ServiceRun(
         nextSpec, nextGone, phase, running, promotion, failure, health, sessions, pruning, message, backoff,
-        findings);
+        nextSpec.equals(spec) ? findings : findings.withLocalWrites(false));
   }
 
   ServiceRun with(Phase next) {

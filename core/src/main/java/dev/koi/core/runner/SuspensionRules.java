@@ -45,9 +45,10 @@ public final class SuspensionRules {
       return null;
     }
     boolean serves = service.phase() instanceof Phase.Promoted && service.isReady();
+    Scope database = service.findings().writesLocally() ? Scope.LOCAL_DATABASES : Scope.BASE_TREE;
     return switch (SuspensionRole.of(service.spec())) {
       case ADDRESS -> Scope.EPOCH_TREE;
-      case DATABASE -> serves && service.findings().freezable() ? Scope.BASE_TREE : null;
+      case DATABASE -> serves && service.findings().freezable() ? database : null;
       case DECLARED -> serves ? Scope.DECLARED_TREES : null;
       case UNAFFECTED, TURNED_OFF, HAS_LEFTOVER, NEEDS_DEMOTE -> null;
     };

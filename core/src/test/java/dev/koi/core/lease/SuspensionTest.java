@@ -15,7 +15,12 @@ class SuspensionTest {
   private static final Suspension FROZEN = PERMITTED.in(State.SUSPENDING).in(State.SUSPENDED);
 
   @ParameterizedTest
-  @CsvSource({"EPOCH_TREE, 0x14, false", "BASE_TREE, 0x18, true", "DECLARED_TREES, 0x1c, true"})
+  @CsvSource({
+    "EPOCH_TREE, 0x14, false",
+    "LOCAL_DATABASES, 0x58, true",
+    "BASE_TREE, 0x18, true",
+    "DECLARED_TREES, 0x1c, true"
+  })
   void aPermitNamesWhatTheGuardsFreeze(Scope scope, long word, boolean baseTree) {
     Suspension permitted = PERMITTED.requested(scope, false);
 
@@ -48,6 +53,14 @@ class SuspensionTest {
     assertThat(narrowed.isPermitted()).isFalse();
     assertThat(narrowed.freezesBaseTree()).as("the thaw needs it").isTrue();
     assertThat(narrowed.requested(Scope.BASE_TREE, false)).isEqualTo(FROZEN);
+  }
+
+  @Test
+  void localWritesAreWithdrawnAlsoDuringASuspension() {
+    Suspension local = FROZEN.requested(Scope.LOCAL_DATABASES, false);
+
+    assertThat(local.requested(Scope.BASE_TREE, false)).isEqualTo(FROZEN);
+    assertThat(local.requested(null, false)).isEqualTo(FROZEN.requested(null, false));
   }
 
   @Test

@@ -9,6 +9,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -79,6 +80,31 @@ class SuspensionRulesTest {
     pass(10_000);
     end(stage.running("db", Action.STATUS), 90);
     assertThat(SuspensionRules.scope(stage.state)).isNull();
+  }
+
+  @Test
+  void aDatabaseIsAwaitedUnlessItsLatestStatusSaysThatItWritesLocally() {
+    promote(DATABASE);
+    reportLocalWrites();
+    assertThat(SuspensionRules.scope(stage.state)).isEqualTo(Suspension.Scope.LOCAL_DATABASES);
+    pass(10_000);
+    end(stage.running("db", Action.STATUS), 90, "KOI_FREEZABLE");
+    assertThat(SuspensionRules.scope(stage.state)).isEqualTo(Suspension.Scope.BASE_TREE);
+  }
+
+  @Test
+  void newSettingsMayAddAnArchive() {
+    promote(DATABASE);
+    reportLocalWrites();
+    Map<Action, Script> scripts = new HashMap<>(DATABASE.scripts());
+    scripts.put(Action.FAILED, DATABASE.scripts().get(Action.STATUS));
+    stage.step(new RunnerInput.Found(List.of(DATABASE.withScripts(scripts))));
+    assertThat(SuspensionRules.scope(stage.state)).isEqualTo(Suspension.Scope.BASE_TREE);
+  }
+
+  private void reportLocalWrites() {
+    pass(10_000);
+    end(stage.running("db", Action.STATUS), 90, "KOI_FREEZABLE", "KOI_LOCAL_WRITES");
   }
 
   @Test

@@ -66,6 +66,7 @@ final class Armoury implements Watchman.Events {
    * Before a guard begins: takes what a predecessor armed. The files beside the cells stay as it wrote them.
    */
   void inherit(SortedMap<GroupName, GroupSnapshot.HeldLease> leases) {
+    Stream.of(slots).forEach(Slot::inheritSuspension); // also of an epoch that may be armed again
     Guards.Duties unread = new Guards.Duties(List.of(), List.of(), List.of());
     leases.forEach(
         (group, lease) -> {

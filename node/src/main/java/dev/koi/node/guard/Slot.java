@@ -87,10 +87,18 @@ final class Slot {
     told = PhaseWord.ARMED;
   }
 
-  /** Takes a cell that a predecessor filled, and leaves its words as they are. */
+  /** Takes a cell that a predecessor filled, and leaves its epoch and times as they are. */
   synchronized void inherit(Load what) {
     held = what;
     told = PhaseWord.ARMED;
+  }
+
+  /** See {@link Suspension#inherited}. The predecessor's guards may change the word meanwhile. */
+  synchronized void inheritSuspension() {
+    long seen;
+    do {
+      seen = cells.get(number, Word.SUSPENSION);
+    } while (!cells.compareAndSet(number, Word.SUSPENSION, seen, new Suspension(seen).inherited().word()));
   }
 
   /** Nobody has it armed any more. */

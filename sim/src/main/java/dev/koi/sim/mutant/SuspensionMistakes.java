@@ -28,7 +28,7 @@ final class SuspensionMistakes {
           of(
               "database-not-frozen",
               "core/src/main/java/dev/koi/core/runner/SuspensionRules.java",
-              "? Scope.BASE_TREE",
+              "? database",
               "? Scope.EPOCH_TREE"));
 
   private SuspensionMistakes() {}

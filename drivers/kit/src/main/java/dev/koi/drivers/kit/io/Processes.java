@@ -61,12 +61,21 @@ public final class Processes {
             .isPresent();
   }
 
-  /** Tells the daemon if a suspension would freeze this server, as when koi has started it. */
-  public static void reportFreezable(Invocation call, Output out, long server) {
+  /**
+   * Tells the daemon if a suspension would freeze this server, as when koi has started it.
+   *
+   * @param writesLocally whether it is certain that neither the server nor the driver writes to an
+   *     archive or a repository (SAFETY S3)
+   */
+  public static void reportFreezable(
+      Invocation call, Output out, long server, boolean writesLocally) {
     if (call.featureLevel() >= 6
         && ProcessTrees.isFrozenWith(
             Disk.read(Path.of("/proc/self/cgroup")), read(server, "cgroup"))) {
       out.line("KOI_FREEZABLE");
+      if (writesLocally) {
+        out.line("KOI_LOCAL_WRITES");
+      }
     }
   }
 

@@ -42,7 +42,8 @@ public record Server(Instance db) {
   public void reportFreezable() {
     String pid = db.read(Marker.PID);
     if (Text.isNumber(pid) && isServer(Long.parseLong(pid))) {
-      Processes.reportFreezable(db.call(), db.out(), Long.parseLong(pid));
+      Processes.reportFreezable(
+          db.call(), db.out(), Long.parseLong(pid), !Repository.isConfigured(db));
     }
   }
 

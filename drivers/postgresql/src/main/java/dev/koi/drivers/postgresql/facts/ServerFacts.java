@@ -16,6 +16,7 @@ import java.util.function.UnaryOperator;
  * @param readOnly {@code server}, or a database that refuses writes
  * @param replaying the position of replay while received WAL waits for it
  * @param awaited whether a statement such as DROP DATABASE waits for koi's session to end
+ * @param writesLocally whether it runs no command or library that may change an archive
  * @param keptSegments wal_keep_size, in segments
  */
 public record ServerFacts(
@@ -30,6 +31,7 @@ public record ServerFacts(
     String listen,
     String replaying,
     boolean awaited,
+    boolean writesLocally,
     boolean fsync,
     long connectionsLeft,
     long keptSegments) {
@@ -67,6 +69,7 @@ public record ServerFacts(
           field.apply("listen"),
           field.apply("replaying"),
           values.containsKey("awaited"),
+          values.containsKey("local_writes"),
           field.apply("fsync").equals("on"),
           Long.parseLong(field.apply("connections_left")),
           Long.parseLong(field.apply("kept_segments")));

@@ -34,6 +34,9 @@ public final class Monitor {
   /** The postmaster whose last answer was a usual one; 0 if there is none. */
   private long trusted;
 
+  /** The postmaster whose last answer said that it writes only locally; 0 if there is none. */
+  private volatile long writingLocally;
+
   private String loaded = "";
   private @Nullable ServerPosition lastPosition;
 
@@ -64,6 +67,7 @@ public final class Monitor {
     if (fresh.ok()) {
       ServerFacts facts = ServerFacts.parse(fresh.out());
       loaded = facts.loaded();
+      writingLocally = facts.writesLocally() ? postmaster : 0;
       if (isUsual(facts)) {
         Dialogue opened = server.sql().observing().asClientOf("postgres").converse();
         trusted = postmaster;
@@ -73,6 +77,14 @@ public final class Monitor {
       }
     }
     return fresh;
+  }
+
+  /**
+   * The answer holds while the server is silent, as when its disk stalls, because archive_mode
+   * changes only with a restart.
+   */
+  public boolean writesLocally(long postmaster) {
+    return postmaster == writingLocally;
   }
 
   private static boolean isUsual(ServerFacts facts) {

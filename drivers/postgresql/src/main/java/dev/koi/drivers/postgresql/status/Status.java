@@ -20,6 +20,7 @@ import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.RecoveryWatch;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.ServerLog;
+import dev.koi.drivers.postgresql.io.WalArchive;
 import dev.koi.drivers.postgresql.plan.HealthRules;
 import java.nio.file.Files;
 import java.time.Duration;
@@ -71,9 +72,17 @@ public final class Status {
     Optional<Postmaster> running = server.running();
     StatusAnswer answer = running.map(this::ofRunning).orElseGet(this::ofStopped);
     beside(new FormerDirectories(pg)::report);
-    running.ifPresent(each -> Processes.reportFreezable(pg.call(), pg.out(), each.pid()));
+    running.ifPresent(
+        each -> Processes.reportFreezable(pg.call(), pg.out(), each.pid(), writesLocally(each)));
     pg.out().report(answer.text());
     return answer.code();
+  }
+
+  /** The driver itself runs pgBackRest, and archive_command for a former master's WAL. */
+  private boolean writesLocally(Postmaster postmaster) {
+    return monitor.writesLocally(postmaster.pid())
+        && !pg.parameters().hasStanza()
+        && new WalArchive(pg).spooled().isEmpty();
   }
 
   /** A check that fails says nothing about the server's role, and must not cause a failover. */

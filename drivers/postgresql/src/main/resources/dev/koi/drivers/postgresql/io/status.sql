@@ -27,6 +27,9 @@ SELECT concat_ws(E'\n',
     - current_setting('superuser_reserved_connections')::int
     - coalesce(current_setting('reserved_connections', true)::int, 0)
     - :clients)::text,
+  -- A restart point that outlasts the promotion still runs archive_cleanup_command.
+  CASE WHEN :'archive_mode' = 'off' AND current_setting('archive_cleanup_command') = ''
+    AND current_setting('recovery_end_command') = '' THEN 'local_writes' END,
   'archiver ' || CASE
     WHEN :'archive_mode' = 'off' OR :'archive_mode' = 'on' AND :'standby' THEN 'off'
     WHEN (SELECT last_failed_time > coalesce(last_archived_time, '-infinity') FROM pg_stat_get_archiver())
