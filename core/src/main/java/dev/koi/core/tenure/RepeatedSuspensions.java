@@ -49,9 +49,10 @@ public final class RepeatedSuspensions {
         "it was suspended five times within a minute as master of %s, so it is chosen last for ten"
             + " minutes";
     String next =
-        "check its network and its load with `koi doctor`; if it is still master, run `koi move "
-            + group
-            + " NODE`";
+        ago.compareTo(PERIOD) >= 0
+            ? "`koi doctor` shows whether it still loses packets or stands still"
+            : "check the network and its load with `koi doctor`. koi moves the group unless the other nodes were disturbed too; `koi move %s NODE` does so anyway"
+                .formatted(group);
     return ServiceProblem.of(
         ProblemKind.MASTER_UNSTEADY
             .of(text.formatted(group), next)

@@ -216,7 +216,7 @@ final class ReplicaWorker {
       NodeId master = follow.master().id();
       String address = post.hostOf(master, now);
       if (address == null) {
-        Ending refused = new Ending.NotBegun("no address of " + follow.master() + " is known");
+        Ending refused = new Ending.NotBegun("this node has no direct path to " + follow.master());
         runner.ended(launch.id(), new Ending.Report(refused, List.of()), now);
         return;
       }
