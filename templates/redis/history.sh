@@ -2,8 +2,8 @@
 # Which data this node holds. The server forgets its replication offset when it ends, so the file
 # koi.state says what that offset means, and keeps it whenever the data cannot change.
 #
-# A term is one promotion, named EPOCH-COUNT-TAG. COUNT counts promotions within the epoch, and TAG is
-# random. A position is "EPOCH COUNT OFFSET". The states are:
+# A term is one promotion, named EPOCH-COUNT-TAG. COUNT counts promotions within the epoch. TAG is 12 random
+# hexadecimal digits, and a crash mark if there is one. A position is "EPOCH COUNT OFFSET". The states are:
 #
 #   master    promoted in `term`; the offset is that of the process `run_id`
 #   standby   in sync with the master of `term`; likewise
@@ -47,6 +47,18 @@ save_state() {
 # A crashed master ranks above a replica at the same offset.
 print_frozen_position() {
   if [[ $run_id == "$CRASHED" ]]; then echo "$epoch $count $offset 1"; else echo "$epoch $count $offset"; fi
+}
+
+# crash_mark TERM: the position from which a crashed master was last promoted in the history of this term.
+# Its numbers are joined by f, because earlier releases accept only hexadecimal digits in a tag.
+crash_mark() {
+  local tag=${1##*-}
+  echo "${tag:12}"
+}
+
+# Each promotion passes the mark on, because a replica may return only after further ones.
+next_crash_mark() {
+  if [[ $run_id == "$CRASHED" ]]; then echo "${epoch}f${count}f$offset"; else crash_mark "$term"; fi
 }
 
 # The data is no longer that of its term. Without the term's tag, `follow` sets it aside.
@@ -190,10 +202,20 @@ restore_if_untouched() {
   info[run_id]=$live_run_id
 }
 
+# Whether a crashed master was promoted since this node last followed, and may have lacked writes that are
+# here. koi takes such a promotion for one without loss, so KOI_KEEP_DATA does not cover it.
+may_be_ahead_of_crash() {
+  local mark
+  mark=$(crash_mark "${master_term-}")
+  [[ -n $mark && $mark != "$(crash_mark "$term")" ]] || return 1
+  [[ $state != frozen || ${mark%f*} != "${epoch}f$count" ]] || ((offset > ${mark##*f}))
+}
+
 # Whether the master is known to have every confirmed write of this node. That is not so for adopted data,
 # for data that was changed by hand, and after a promotion that may have lost writes.
 is_redundant() {
-  [[ ${KOI_KEEP_DATA-} != 1 && $term != "$UNRANKED_TERM" && ($state != unknown || $term != *-0) ]]
+  [[ ${KOI_KEEP_DATA-} != 1 && $term != "$UNRANKED_TERM" && ($state != unknown || $term != *-0) ]] &&
+    ! may_be_ahead_of_crash
 }
 
 # set_aside [damaged]: keeps the present files under set-aside/. The server replaces files and never rewrites

@@ -65,6 +65,8 @@ OFFSETS = {
     "a node that has only begun to follow": ("syncing", REPLICA, False),
 }
 
+TAG = "0123456789ab"
+
 # Each row has what precedes `set_aside`, its argument, and whether koi may delete the copy later.
 COPIES = {
     "the master has every confirmed write": ("", "", True),
@@ -73,6 +75,12 @@ COPIES = {
     "adopted data": ("term=$UNRANKED_TERM", "", False),
     "data that was changed by hand": ("save_changed_by_hand", "", False),
     "damaged files": ("", "damaged", False),
+    "no master has crashed": (f"master_term=9-0-{TAG}", "", True),
+    "ahead of a crashed master's record": (f"master_term=9-0-{TAG}7f2f499", "", False),
+    "at a crashed master's record": (f"master_term=9-0-{TAG}7f2f500", "", True),
+    "crashed with its master": (f"master_term=9-0-{TAG}7f2f500 state=unknown offset=0", "", False),
+    "away since before the crashed master's term": (f"master_term=9-0-{TAG}8f0f900", "", False),
+    "has followed since the crash": (f"master_term=9-0-{TAG}6f0f1 term=7-2-{TAG}6f0f1", "", True),
 }
 
 

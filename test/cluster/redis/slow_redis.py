@@ -236,17 +236,26 @@ class AdoptionTest(RedisCase):
             cls.acknowledged.add("adopted")
         return [f"config={config}", "keep_aside=1"]
 
+    def cut_all_power(self):
+        self.write(5)
+        for name in self.names:
+            self.power_off(name)
+        self.assertEqual("b", self.assert_whole())
+
     def test_its_data_wins_and_only_the_last_old_set_is_kept(self):
         self.assertEqual("b", self.assert_whole())
         with self.client(admin=True) as client:
             self.assertEqual(str(77 << 20), client.call("CONFIG", "GET", "maxmemory")[1])
             self.assertEqual("always", client.call("CONFIG", "GET", "appendfsync")[1])
-        for _ in range(2):
-            self.write(5)
-            for name in self.names:
-                self.power_off(name)
-            self.assertEqual("b", self.assert_whole())
-        self.assertEqual(1, len(list(self.data("a").glob("set-aside/*"))))
+        self.cut_all_power()
+        self.cut_all_power()
+        # A crashed standby may be ahead of the crashed master, so its copies do not expire by themselves.
+        first, second = sorted(self.data("a").glob("set-aside/*"))
+        for copy in (first, second):
+            (copy / "expires").touch(exist_ok=False)
+        self.cut_all_power()
+        self.eventually(lambda: not first.exists(), "the older copy is deleted")
+        self.assertTrue(second.exists())
         self.assertIn("because keep_aside is 1", self.site["a"].said())
         self.assertTrue((self.data("b") / "dump.rdb").exists())
 

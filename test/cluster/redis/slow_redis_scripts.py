@@ -140,6 +140,44 @@ class CrashedMasterTest(ScriptsCase):
         self.a.promote(2)
         self.assertEqual(30, self.a.admin("DBSIZE"))
 
+    def promote_it_without_the_replica(self):
+        self.restart()
+        self.a.promote(2)
+        self.assertEqual(10, self.a.admin("DBSIZE"))
+
+    def assert_the_replica_keeps_its_copy(self, master):
+        self.b.follow(master)
+        (copy,) = self.b.set_aside()
+        self.assertIn(b"key4", b"".join(file.read_bytes() for file in copy.glob("appendonlydir/*")))
+        self.assertIn(f"KOI_SOLE_COPY {copy}", self.b.run("status", 91))
+
+    def test_promoted_from_its_record_it_leaves_a_replica_that_was_ahead_its_copy(self):
+        self.lose_appendonly_and_be_killed()
+        self.promote_it_without_the_replica()
+        self.assert_the_replica_keeps_its_copy(self.a)
+
+    def test_a_replica_that_was_ahead_also_keeps_its_copy_under_a_later_master(self):
+        self.lose_appendonly_and_be_killed()
+        self.promote_it_without_the_replica()
+        self.c.install_release(6)
+        self.c.run("start")
+        self.c.follow(self.a)
+        self.c.install()
+        self.a.demote()
+        self.c.position()
+        self.c.promote(3)
+        self.assert_the_replica_keeps_its_copy(self.c)
+
+    def test_the_copy_of_a_replica_that_was_not_ahead_of_its_record_expires(self):
+        self.form(self.b)
+        self.b.position()
+        self.a.position("monitor")
+        self.kill_by_guards()
+        self.promote_it_without_the_replica()
+        self.b.follow(self.a)
+        (copy,) = self.b.set_aside()
+        self.assertIn(f"KOI_SET_ASIDE {copy}", self.b.run("status", 91))
+
     def test_writes_without_appendonly_are_not_claimed(self):
         self.form(self.b)
         self.a.admin("CONFIG", "SET", "appendonly", "no")
