@@ -110,6 +110,18 @@ class ProgressTest {
   }
 
   @Test
+  void theGroupMovesToTheNodeThatReachesBothOthersIfWritesNeedTwoStandbys() {
+    var two = new Shape.Replication(2, true, true, false);
+    cluster = new ReplicaCluster(3, two);
+    int old = cluster.node(cluster.master()).index();
+    cluster.stage.cut(cluster.stage.bit(old, (old + 1) % 3));
+    cluster.pass(ofSeconds(15));
+
+    assertThat(writesWithin(ofSeconds(1))).isTrue();
+    assertThat(cluster.node(cluster.master()).index()).isEqualTo((old + 2) % 3);
+  }
+
+  @Test
   void theFifthSuspensionMovesTheGroupAndItDoesNotReturnSoon() {
     start(FeatureLevel.SUPPORTED);
     flap(stage.around(master.index()), 4);

@@ -299,7 +299,9 @@ final class ReplicaRules {
             .filter(peer -> candidates.mayServeOnceVacant(peer, name, true))
             // During a roll-out the standby's own policy may already be another one.
             .anyMatch(
-                peer -> !heard.lacksStandbys(GroupReplicas.replica(peer), policy, set.master()));
+                peer ->
+                    !heard.lacksStandbys(
+                        GroupReplicas.replica(peer), policy, flaps ? set.master() : null));
   }
 
   private long usableStandbys(ReplicaSet set) {
@@ -310,7 +312,7 @@ final class ReplicaRules {
 
   private boolean isCutOff(Replica node) {
     HeardReplicas heard = replicas.heard();
-    return heard.broken().containsKey(node) && heard.lacksStandbys(node, policy(node), node);
+    return heard.broken().containsKey(node) && heard.lacksStandbys(node, policy(node), null);
   }
 
   private ReplicationPolicy policy(Replica heardNode) {

@@ -64,7 +64,7 @@ public record HeardReplicas(
    *
    * @param absent a replica that does not count
    */
-  public boolean lacksStandbys(Replica master, ReplicationPolicy policy, Replica absent) {
+  public boolean lacksStandbys(Replica master, ReplicationPolicy policy, @Nullable Replica absent) {
     if (!policy.waitsForLostStandbys()) {
       return false;
     }
