@@ -326,7 +326,8 @@ report_freezable() {
   [[ ${KOI_FEATURE_LEVEL:-0} -ge 6 && $files == whole ]] || return 0
   # read fails at the end of the file, which has no zero byte.
   read -rd '' own </proc/self/cgroup || read -rd '' server <"/proc/${info[process_id]}/cgroup" || :
-  [[ $own != *0::*/base || ${own##*0::} != "${server##*0::}" ]] || printf '%s\n' KOI_FREEZABLE KOI_LOCAL_WRITES
+  [[ $own != *0::*/base || ${own##*0::} != "${server##*0::}" ]] ||
+    printf '%s\n' KOI_FREEZABLE KOI_LOCAL_WRITES
 }
 
 status() {

@@ -74,7 +74,11 @@ REVERTS = {
                 r"elif \[\[ \$files == short && \(\$state == master .*; then$",
                 "elif false; then",
             ),
-            ("history.sh", r"elif \[\[ \$state == master && \$\{record.*; then$", "elif false; then"),
+            (
+                "history.sh",
+                r'info\[run_id\]=\$CRASHED\n +save_state frozen "\$term" "\$\{record.*$',
+                'save_state frozen "$epoch-$((count + 1))-0" 0',
+            ),
         ),
     ),
 }

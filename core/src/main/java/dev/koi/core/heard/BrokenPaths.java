@@ -10,8 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -67,8 +67,8 @@ public final class BrokenPaths {
       Moment now) {
     boolean elector = Objects.requireNonNull(heard.peer(self)).card().elector();
     List<NodeId> relays = new ArrayList<>();
-    SortedSet<NodeId> reachable = new TreeSet<>();
-    SortedSet<NodeId> missing = new TreeSet<>();
+    Set<NodeId> reachable = new TreeSet<>();
+    Set<NodeId> missing = new TreeSet<>();
     for (Peer relay : heard.freshElectors(now, patience)) {
       if (relay.id().equals(self)
           || relay.card().highWater().level() < FeatureLevel.RELAYS

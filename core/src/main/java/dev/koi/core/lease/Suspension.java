@@ -35,23 +35,25 @@ public record Suspension(long word) {
   /** What the guards freeze. */
   public enum Scope {
     /** Only what was started under the epoch, because the group has nothing else but addresses. */
-    EPOCH_TREE(0b0100),
+    EPOCH_TREE(0b0100, 1),
     /** Also the base tree, with databases that all say that they write only to their own files. */
-    LOCAL_DATABASES(0b1000),
+    LOCAL_DATABASES(0b1000, 2),
     /** The same with any other database, so the guards wait until every system call has ended. */
-    BASE_TREE(0b1000),
+    BASE_TREE(0b1000, 3),
     /** The same by a user's declaration, so no process may have left the trees. */
-    DECLARED_TREES(0b1100);
+    DECLARED_TREES(0b1100, 4);
 
     private final long bits;
+    private final int width;
 
-    Scope(long bits) {
+    Scope(long bits, int width) {
       this.bits = bits;
+      this.width = width;
     }
 
     /** Whether it asks more of the guards than the other does. */
     public boolean isWiderThan(Scope other) {
-      return compareTo(other) > 0;
+      return width > other.width;
     }
   }
 

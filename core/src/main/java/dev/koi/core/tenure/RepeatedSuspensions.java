@@ -51,8 +51,10 @@ public final class RepeatedSuspensions {
     String next =
         ago.compareTo(PERIOD) >= 0
             ? "`koi doctor` shows whether it still loses packets or stands still"
-            : "check the network and its load with `koi doctor`. koi moves the group unless the other nodes were disturbed too; `koi move %s NODE` does so anyway"
-                .formatted(group);
+            : "check the network and its load with `koi doctor`. koi moves the group unless the"
+                  + " other nodes were disturbed too; `koi move "
+                + group
+                + " NODE` does so anyway";
     return ServiceProblem.of(
         ProblemKind.MASTER_UNSTEADY
             .of(text.formatted(group), next)
