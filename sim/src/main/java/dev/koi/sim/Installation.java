@@ -24,6 +24,9 @@ final class Installation {
   /** Null in a world without drills. */
   @Nullable SimProbes probes;
 
+  /** Null in a world without a certificate authority. */
+  @Nullable SimCertificates certificates;
+
   Installation(Shape.@Nullable Groups groups) {
     level = groups != null && groups.upgrade() ? FeatureLevel.INITIAL : FeatureLevel.SUPPORTED;
     file = groups == null ? null : groups.layout();

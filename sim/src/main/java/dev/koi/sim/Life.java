@@ -170,7 +170,13 @@ final class Life implements SimProcess.Parent, Daemon {
 
   private void handle(Program running, Event event, boolean more) {
     scene.tally().events++;
-    scene.trace().fold(node.index(), event.getClass().getSimpleName(), detail(event));
+    boolean job =
+        event instanceof Event.Copied
+            || event instanceof Event.Probed
+            || event instanceof Event.Assessed
+            || event instanceof Event.FileSaved
+            || event instanceof Event.Certified;
+    scene.trace().fold(node.index(), job ? "JobEnded" : event.getClass().getSimpleName(), detail(event));
     tell(event);
     if (event instanceof Event.Stop) {
       stopAskedAt = Math.min(stopAskedAt, scene.now());

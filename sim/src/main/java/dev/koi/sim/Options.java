@@ -64,6 +64,7 @@ record Options(
                          handovers: daemons hand over to successors that come in time, late or never;
                          suspensions: masters are suspended, and then resume or are replaced;
                          progress: some faults stay for good, and the healthy nodes must go on;
+                         certificates: the authority is replaced while the leader changes;
                          rollouts: good and bad revisions of the cluster definition are rolled out
         --store          the replicated store alone: members, their disks, and clients that read and write
         --pair           the store of two machines with the tiebreak manual or fence

@@ -219,7 +219,9 @@ record Shape(
     /** Masters are suspended, and then resume or are replaced. */
     SUSPENSIONS,
     /** Some faults stay for good, and the healthy part of the cluster must go on. */
-    PROGRESS;
+    PROGRESS,
+    /** The certificate authority is replaced while the leader changes. */
+    CERTIFICATES;
 
     /** As people write it. */
     String word() {
@@ -259,6 +261,7 @@ record Shape(
       case ROLLOUTS -> RolloutShape.draw(chance);
       case SUSPENSIONS -> SuspensionShape.draw(chance);
       case PROGRESS -> ProgressPlay.shape(chance);
+      case CERTIFICATES -> CertificatePlay.shape(chance);
     };
   }
 

@@ -4,6 +4,7 @@ import dev.koi.config.Changed;
 import dev.koi.config.PeersFile;
 import dev.koi.config.Stated;
 import dev.koi.node.base.Settings;
+import dev.koi.node.port.Certificates;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
@@ -74,6 +75,12 @@ final class SimFiles implements ConfigFiles {
   public @Nullable Prober prober() {
     SimProbes probes = node.installation().probes;
     return probes == null ? null : probes.door(node, life);
+  }
+
+  @Override
+  public @Nullable Certificates certificates() {
+    SimCertificates certificates = node.installation().certificates;
+    return certificates == null ? null : certificates.port(life);
   }
 
   private static Stated stated(@Nullable GroupLayout layout) {

@@ -342,12 +342,17 @@ final class SimScripts {
     }
     boolean tellsTruth = action == Action.STATUS && (code == 0 || service.isDeceived());
     int exit = tellsTruth ? service.truth() : code;
+    SimCertificates certificates = installation.certificates;
     if (replica != null && replica.service() == service) {
       Ending.Report report = replica.ends(process.order().variables(), exit);
       process.scriptEnds();
       bury(process);
       say(process.order().variables().get("KOI_ACTION") + " ends: " + report);
       process.report(report);
+    } else if (certificates != null && code == 0) {
+      process.scriptEnds();
+      bury(process);
+      process.report(certificates.ends(service, action, exit));
     } else {
       scriptEnds(process, new Ending.Exited(exit));
     }

@@ -76,9 +76,19 @@ final class SimService {
       plain =
           plain.with(new ServiceOptions(vip, null, Map.of(), null, Map.of(), null, 1, 1, null, List.of()));
     }
+    if (shape.name().equals(SimCertificates.SERVICE)) {
+      plain = plain.with(withTls(plain.options()));
+    }
     plain = replication == null ? plain : plain.with(options(replication));
     Shape.Suspendable kind = shape.suspendable();
     spec = kind == null ? plain : plain.with(suspendable(plain.options(), kind));
+  }
+
+  private static ServiceOptions withTls(ServiceOptions plain) {
+    return new ServiceOptions(
+        plain.type(), plain.user(), plain.environment(), plain.role(), plain.timeouts(),
+        plain.statusInterval(), plain.fall(), plain.rise(), plain.replication(), plain.leftovers(),
+        Map.of("koi.tls", "offer"), plain.standbyOf(), plain.ranksOnly(), plain.probing(), null);
   }
 
   private static ServiceOptions suspendable(ServiceOptions plain, Shape.Suspendable kind) {

@@ -68,6 +68,10 @@ final class World {
       play = new ProgressPlay(scene, stage, chaos, chance.fork());
       return;
     }
+    if (scenario == Shape.Scenario.CERTIFICATES) {
+      play = new CertificatePlay(scene, stage, chance.fork());
+      return;
+    }
     if (scenario == Shape.Scenario.GATEWAY) {
       play = new GatewayPlay(scene, stage, chance.fork());
       return;
