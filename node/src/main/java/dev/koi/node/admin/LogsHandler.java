@@ -6,6 +6,7 @@ import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
+import dev.koi.node.port.Event;
 import dev.koi.node.port.Examiner;
 import dev.koi.node.runner.ServiceUpdates;
 import dev.koi.node.status.Reply;
@@ -60,7 +61,15 @@ public final class LogsHandler implements RequestHandler {
     this.current = current;
   }
 
-  public void found(GroupName group, List<ServiceSpec> services) {
+  @Override
+  public boolean scanned(Event.Look scan, Moment now) {
+    if (scan instanceof Event.Found found) {
+      found(found.group(), found.services());
+    }
+    return false;
+  }
+
+  private void found(GroupName group, List<ServiceSpec> services) {
     services.forEach(
         each -> seen.putLast(new Installed(group, each.name(), each.options().type()), each));
     while (seen.size() > MAX_REMEMBERED) {

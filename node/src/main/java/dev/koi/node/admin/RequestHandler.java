@@ -2,6 +2,7 @@ package dev.koi.node.admin;
 
 import dev.koi.core.message.Message.Answer;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Component;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
@@ -15,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  * order the leader while it has a quorum, and for another read the leader. A forwarded order is
  * handled once, however often it is repeated.
  */
-public interface RequestHandler {
+public interface RequestHandler extends Component {
 
   Set<Command> commands();
 
@@ -45,11 +46,6 @@ public interface RequestHandler {
     return false;
   }
 
-  /** Whether a change of the leader would now fail a request that it works on. */
-  default boolean needsLeadership() {
-    return false;
-  }
-
   /** The line that another node answered, with what only this node can add. */
   default String complete(Request request, String answer, Moment now) {
     return answer;
@@ -59,15 +55,4 @@ public interface RequestHandler {
   default boolean answered(Answer answer, Moment now) {
     return false;
   }
-
-  /** Called after each event that may have changed the cluster's state. */
-  default void step(Moment now) {}
-
-  /** When {@link #step} is due even without an event. */
-  default Moment nextWake(Moment now, Moment atLatest) {
-    return atLatest;
-  }
-
-  /** The daemon stops: replies to everyone who still waits. */
-  default void close() {}
 }

@@ -30,7 +30,6 @@ import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -72,8 +71,7 @@ public final class RequestRouter {
 
   private final Forwarded forwarded = new Forwarded();
   private final Deadlines deadlines = new Deadlines();
-  private final Map<Command, RequestHandler> byCommand = new EnumMap<>(Command.class);
-  private final List<RequestHandler> handlers = new ArrayList<>();
+  private final Components components;
   private Moment latest;
 
   /**
@@ -103,6 +101,7 @@ public final class RequestRouter {
   /** Answers go to {@code replies}, wherever they were asked for. */
   public RequestRouter(
       ClusterView cluster,
+      Components components,
       Post post,
       Replies replies,
       Entropy entropy,
@@ -112,6 +111,7 @@ public final class RequestRouter {
       Backend backend,
       Diary diary) {
     this.self = cluster.self();
+    this.components = components;
     this.post = post;
     this.replies = replies;
     this.entropy = entropy;
@@ -123,13 +123,7 @@ public final class RequestRouter {
     this.waits = new Waits(cluster);
     this.reads = new ReadQueue(clock::now, self.began());
     this.latest = self.began();
-    register(store);
-  }
-
-  /** Lets a handler answer its commands, in place of whichever did before. */
-  public void register(RequestHandler handler) {
-    handlers.add(handler);
-    handler.commands().forEach(command -> byCommand.put(command, handler));
+    components.register(store);
   }
 
   /**
@@ -177,11 +171,6 @@ public final class RequestRouter {
   private boolean isCrowded(Access access) {
     return passed.values().stream().filter(p -> p.request().command().access() == access).count()
         >= MOST_QUESTIONS;
-  }
-
-  /** See {@link RequestHandler#needsLeadership}. */
-  public boolean needsLeadership() {
-    return handlers.stream().anyMatch(RequestHandler::needsLeadership);
   }
 
   public void hungUp(long connection) {
@@ -322,7 +311,7 @@ public final class RequestRouter {
   public void answer(Answer answer, Moment now) {
     Passed question = passed.remove(answer.id());
     if (question == null) {
-      if (handlers.stream().noneMatch(handler -> handler.answered(answer, now))) {
+      if (!components.any(c -> c instanceof RequestHandler h && h.answered(answer, now))) {
         relay.answer(answer, now);
       }
       return;
@@ -386,7 +375,7 @@ public final class RequestRouter {
   }
 
   private void deliver(Passed question, String line, Moment now) {
-    RequestHandler handler = byCommand.get(question.request().command());
+    RequestHandler handler = components.handlerOf(question.request().command());
     replies.reply(
         question.connection(),
         handler == null ? line : handler.complete(question.request(), line, now));
@@ -405,7 +394,7 @@ public final class RequestRouter {
   /** This node stops: whoever waits is told so. */
   public void leave() {
     reads.close();
-    handlers.forEach(RequestHandler::close);
+    components.close();
     for (Passed question : passed.values()) {
       boolean store = StoreDesk.isFor(question.request());
       reply(question.connection(), store ? StoreDesk.stopping() : Outcomes.stopping());
@@ -414,9 +403,12 @@ public final class RequestRouter {
     deadlines.close(StoreDesk.stopping());
   }
 
-  public void step(Moment now) {
+  /** Call it before the components' step, whose replies leave at this time. */
+  public void noteTime(Moment now) {
     latest = now;
-    handlers.forEach(handler -> handler.step(now));
+  }
+
+  public void step(Moment now) {
     reads.step(now);
     pager.step(now);
     forwarded.step(now);
@@ -429,9 +421,6 @@ public final class RequestRouter {
 
   public Moment nextWake(Moment now, Moment atLatest) {
     Moment next = deadlines.nextWake(reads.nextWake(atLatest));
-    for (RequestHandler handler : handlers) {
-      next = handler.nextWake(now, next);
-    }
     for (Passed question : passed.values()) {
       Moment sent = question.sent() == null ? now : question.sent().plus(PAUSE);
       next = next.min(sent).min(question.until());
@@ -492,7 +481,7 @@ public final class RequestRouter {
    * and be lost or come to life when the network heals.
    */
   private boolean isMine(Request request, Moment now) {
-    RequestHandler handler = byCommand.get(request.command());
+    RequestHandler handler = components.handlerOf(request.command());
     if (handler != null && handler.answersWithoutLeader(request, now)) {
       return true;
     }
@@ -533,7 +522,7 @@ public final class RequestRouter {
     latest = now;
     Consumer<Response> back = response -> tell(asker, response);
     Moment deadline = now.plus(waits.patience(request));
-    RequestHandler handler = byCommand.get(request.command());
+    RequestHandler handler = components.handlerOf(request.command());
     if (handler != null && ReadQueue.COMMANDS.contains(request.command())) {
       BiConsumer<Moment, Reply> read =
           (then, reply) -> {
@@ -570,7 +559,7 @@ public final class RequestRouter {
   }
 
   private Response unanswered(Request request, Moment now) {
-    RequestHandler handler = byCommand.get(request.command());
+    RequestHandler handler = components.handlerOf(request.command());
     Response own = handler == null ? null : handler.withoutLeader(request, now);
     return own == null ? waits.unanswered(request, now) : own;
   }

@@ -8,6 +8,7 @@ import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.Owed;
+import dev.koi.node.base.Component;
 import dev.koi.node.base.Settings;
 import dev.koi.node.links.Inbound;
 import dev.koi.node.port.Doze;
@@ -154,7 +155,6 @@ public final class Daemon implements Handler {
     long changes;
     boolean hadOwnMessages;
     int iterations = 0;
-    node.certificates.release(now);
     node.pair.step(now);
     if (node.gateway != null) {
       node.gateway.step(now);
@@ -171,7 +171,7 @@ public final class Daemon implements Handler {
       node.prepareRequests.step(now);
       node.prepareAgent.step(now);
       node.departure.stopServicesIfPrepared(now);
-      node.drills.causeFault(now);
+      node.components.beforeRunner(now);
       stepRunner(now);
     } while ((changeCount() != changes || node.post.hasMailForSelf() != hadOwnMessages)
         && ++iterations < MAX_ITERATIONS);
@@ -181,11 +181,11 @@ public final class Daemon implements Handler {
     node.connectivity.step(now);
     publish(now);
     node.watchmen.step();
+    node.router.noteTime(now);
+    node.components.step(now);
     node.router.step(now);
-    node.pairLead.followMasters(node.router::needsLeadership, now);
+    node.pairLead.followMasters(() -> node.components.any(Component::needsLeadership), now);
     node.prepareAgent.resumeClients(now);
-    node.probes.step(now);
-    node.drillTimer.step(now);
     node.joins.step(now);
     node.reloading.step(now);
   }
@@ -193,7 +193,8 @@ public final class Daemon implements Handler {
   private void stepController(Moment now) {
     Message.Report own = ownReport(now);
     node.controller.reported(node.self.id(), own, now);
-    node.heartbeats.suspendPolling(node.handover.isUnderWay() || node.probes.hasPooler());
+    node.heartbeats.suspendPolling(
+        node.handover.isUnderWay() || node.components.any(Component::needsCurrentState));
     node.controller.step(own, now);
     node.fences.step(now);
   }
@@ -289,7 +290,7 @@ public final class Daemon implements Handler {
     next = due == null ? next : next.min(due);
     next = node.links.nextWake(now).min(next);
     next = node.gateway == null ? next : node.gateway.nextWake(next);
-    next = node.connections.nextWake(next);
+    next = node.components.nextWake(now, node.connections.nextWake(next));
     return node.router.nextWake(now, node.reloading.nextWake(node.declarer.nextWake(next)));
   }
 

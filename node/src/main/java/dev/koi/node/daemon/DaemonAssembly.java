@@ -16,6 +16,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.admin.AlertTestHandler;
 import dev.koi.node.admin.AnswerPager;
 import dev.koi.node.admin.BackupHandler;
+import dev.koi.node.admin.Components;
 import dev.koi.node.admin.DeclarationServer;
 import dev.koi.node.admin.DoctorHandler;
 import dev.koi.node.admin.EventsHandler;
@@ -38,6 +39,7 @@ import dev.koi.node.admin.RequestRouter;
 import dev.koi.node.admin.StatusHandler;
 import dev.koi.node.admin.TimerRunsHandler;
 import dev.koi.node.admin.UpgradeHandler;
+import dev.koi.node.base.Component;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.base.Settings;
@@ -152,6 +154,7 @@ final class DaemonAssembly {
   final Onlooker onlooker;
 
   final FromAfar fromAfar;
+  final Components components;
   final RequestRouter router;
   final GroupDeclarer declarer;
   final DeclarationServer declarations;
@@ -164,7 +167,6 @@ final class DaemonAssembly {
   final ConfigurationUpdates configuration;
   final PrepareAgent prepareAgent;
   final ImpactHandler impacts;
-  final @Nullable LogsHandler logs;
   final PrepareRequests prepareRequests;
   final DrillAgent drills;
   final ProbeMonitor probes;
@@ -313,6 +315,7 @@ final class DaemonAssembly {
     health.monitor(_ -> fenceDevices.findings());
     onlooker = new Onlooker(self, diary, runner::givingUp, state, heartbeats);
 
+    components = new Components(health);
     AnswerPager pager = new AnswerPager(ports.entropy());
     fromAfar = new FromAfar(links, post, diary, ports.replies(), ports.clock()::now, pager);
     declarer =
@@ -335,8 +338,6 @@ final class DaemonAssembly {
     drills = new DrillAgent(cluster, groupProbes, post, delays, diary);
     probes = new ProbeMonitor(cluster, groupProbes);
     drillTimer = new DrillTimer(cluster, groupProbes, post, ports.clock());
-    health.monitor(_ -> probes.findings());
-    health.monitor(_ -> drillTimer.findings());
     definitionAgent =
         new DefinitionAgent(
             cluster, ports, updates, drills, reloading::order, reporting::sequence, diary);
@@ -357,8 +358,6 @@ final class DaemonAssembly {
     authority = new AuthorityHandler(cluster, store::replica, ports, diary);
     certificates =
         new CertificateAgent(cluster, ports, updates, runner::look, authority::storedVersion, post);
-    health.monitor(_ -> authority.findings());
-    health.monitor(_ -> certificates.findings());
     HandoverSource source =
         new HandoverSource(
             self,
@@ -376,13 +375,14 @@ final class DaemonAssembly {
             () ->
                 departure.hasBegun()
                     || reloading.isBusy()
-                    || definitionAgent.isBusy()
+                    || components.any(Component::blocksHandover)
                     || prepareAgent.isBusy());
     handover = new HandoverHandler(source, ports.handovers(), diary);
 
     router =
         new RequestRouter(
             cluster,
+            components,
             post,
             fromAfar,
             ports.entropy(),
@@ -407,40 +407,41 @@ final class DaemonAssembly {
             definitions::log,
             services);
     problemEvents = new ProblemEvents(cluster, status, chronicle, diary, ports.clock());
-    router.register(new StatusHandler(status, new FailureList(cluster)));
-    router.register(new LocalHandler(cluster, status, runner::leaseView, post, ports.entropy()));
-    router.register(
+    components.register(new StatusHandler(status, new FailureList(cluster)));
+    components.register(
+        new LocalHandler(cluster, status, runner::leaseView, post, ports.entropy()));
+    components.register(
         new ExplainHandler(
             cluster, ports.clock(), failovers, health, status, survey, definitions::isRollingOut));
-    router.register(impacts);
-    router.register(new EventsHandler(new EventList(cluster, chronicle)));
+    components.register(impacts);
+    components.register(new EventsHandler(new EventList(cluster, chronicle)));
     OrderHandler orders = new OrderHandler(cluster, state, controller, diary);
-    router.register(orders);
-    router.register(new PeerDeathHandler(cluster, pair, orders, diary));
-    router.register(new PackageInitHandler(declarer));
-    router.register(new PackageOrders(cluster, state, controller, diary));
-    router.register(new PackageStatusHandler(new PackageList(cluster)));
-    router.register(new UpgradeHandler(self, state, controller, store, links, diary));
-    router.register(new TimerRunsHandler(cluster, runner, post, new TimerRelayPace()));
-    router.register(keys);
-    router.register(new KeyPlanHandler(cluster, store::replica, links));
-    router.register(backups);
-    router.register(definitionAgent);
-    router.register(definitions);
-    router.register(authority);
-    router.register(certificates);
-    router.register(handover);
-    router.register(new TakeoverResult(self, ports.handovers(), state, runner, diary));
-    logs = examiner == null ? null : new LogsHandler(self, examiner, updates);
-    if (logs != null) {
-      router.register(logs);
-    }
+    components.register(orders);
+    components.register(new PeerDeathHandler(cluster, pair, orders, diary));
+    components.register(new PackageInitHandler(declarer));
+    components.register(new PackageOrders(cluster, state, controller, diary));
+    components.register(new PackageStatusHandler(new PackageList(cluster)));
+    components.register(new UpgradeHandler(self, state, controller, store, links, diary));
+    components.register(new TimerRunsHandler(cluster, runner, post, new TimerRelayPace()));
+    components.register(keys);
+    components.register(new KeyPlanHandler(cluster, store::replica, links));
+    components.register(backups);
+    components.register(drills);
+    components.register(definitionAgent);
+    components.register(definitions);
+    components.register(authority);
+    components.register(certificates);
+    components.register(handover);
+    components.register(new TakeoverResult(self, ports.handovers(), state, runner, diary));
     if (examiner != null) {
-      router.register(
+      components.register(new LogsHandler(self, examiner, updates));
+      components.register(
           new DoctorHandler(
               cluster, faults, links, post, ports.clock(), examiner, delays, updates));
-      router.register(new AlertTestHandler(self, examiner));
+      components.register(new AlertTestHandler(self, examiner));
     }
+    components.register(probes);
+    components.register(drillTimer);
   }
 
   private static Self self(Settings settings, Ports ports, DurableState loaded, Moment now)
@@ -476,7 +477,7 @@ final class DaemonAssembly {
   }
 
   private List<Finding> definitionFindings() {
-    return Stream.concat(definitions.findings().stream(), definitionAgent.findings().stream())
+    return Stream.concat(definitions.problems().stream(), definitionAgent.problems().stream())
         .toList();
   }
 

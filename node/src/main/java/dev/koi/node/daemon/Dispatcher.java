@@ -67,10 +67,9 @@ final class Dispatcher {
       }
       case Event.Left l -> node.runner.left(l);
       case Event.Look l -> {
-        if (node.logs != null && l instanceof Event.Found found) {
-          node.logs.found(found.group(), found.services());
+        if (!node.components.scanned(l, now)) {
+          node.runner.look(l, now);
         }
-        node.certificates.look(l, now);
       }
       case Event.Certified c -> {
         node.certificates.certified(c, now);

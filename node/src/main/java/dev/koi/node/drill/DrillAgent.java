@@ -12,6 +12,7 @@ import dev.koi.core.reason.NodeReason;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.service.DrillFault;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Component;
 import dev.koi.node.base.Post;
 import dev.koi.node.events.DelayRecorder;
 import dev.koi.node.events.Diary;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * Does this node's part of a drill, and causes its faults. Nothing of that outlasts this process,
  * and all but a restore ends when no leader speaks of the drill any more.
  */
-public final class DrillAgent {
+public final class DrillAgent implements Component {
 
   /** The leader asks every second. An observer must outlast the election and the fence. */
   private static final Duration ARMED_FOR = Duration.ofSeconds(10);
@@ -120,10 +121,11 @@ public final class DrillAgent {
   }
 
   /**
-   * Causes the fault once the move is prepared and its recall is agreed. Call it before the runner
-   * sees the agreed state, since that would hand the group over in good order.
+   * Causes the fault once the move is prepared and its recall is agreed. The runner must not see
+   * that state first, since it would hand the group over in good order.
    */
-  public void causeFault(Moment now) {
+  @Override
+  public void beforeRunner(Moment now) {
     if (silentUntil != null && !now.isBefore(silentUntil)) {
       silentUntil = null;
       post.mute(false);
@@ -163,6 +165,7 @@ public final class DrillAgent {
     parts().forEach(each -> each.probed(event, now));
   }
 
+  @Override
   public void step(Moment now) {
     if (part != null) {
       if (part.isObserving() && now.since(asked).compareTo(OBSERVES_FOR) > 0) {
@@ -175,16 +178,18 @@ public final class DrillAgent {
     }
   }
 
-  public Moment nextWake(Moment atLatest) {
+  @Override
+  public Moment nextWake(Moment now, Moment atLatest) {
     Moment next = part == null ? null : part.nextWake();
     return next == null ? atLatest : atLatest.min(next);
   }
 
-  /** Whether it does something that a successor could not continue. */
-  public boolean isBusy() {
+  @Override
+  public boolean blocksHandover() {
     return silentUntil != null || (part != null && part.progress(armed).isBusy());
   }
 
+  @Override
   public void close() {
     parts().forEach(DrillPart::abandon);
   }

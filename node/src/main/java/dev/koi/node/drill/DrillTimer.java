@@ -13,6 +13,7 @@ import dev.koi.core.rollout.RolloutOptions;
 import dev.koi.core.service.DrillWindow;
 import dev.koi.core.service.Probing;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Component;
 import dev.koi.node.base.Post;
 import dev.koi.node.port.Clock;
 import dev.koi.node.probe.GroupProbes;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * On a group's master: asks the leader for a drill while the group's window is open. The leader
  * need not have the services, but it knows whether this window has had its drill.
  */
-public final class DrillTimer {
+public final class DrillTimer implements Component {
 
   private static final Duration PERIOD = Duration.ofSeconds(1);
   private static final Duration LONGEST_ANSWER = Duration.ofSeconds(5);
@@ -78,6 +79,7 @@ public final class DrillTimer {
     this.clock = clock;
   }
 
+  @Override
   public void step(Moment now) {
     if (due != null && now.isBefore(due)) {
       return;
@@ -192,7 +194,7 @@ public final class DrillTimer {
     one.pause = Collections.min(List.of(one.pause.multipliedBy(2), LONGEST_PAUSE));
   }
 
-  /** What this node says in {@code koi status}. */
+  @Override
   public List<Finding> findings() {
     return refusals.entrySet().stream()
         .map(

@@ -15,6 +15,7 @@ import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.rollout.DrillAdmission;
 import dev.koi.core.service.Probing;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Component;
 import dev.koi.node.port.Event;
 import dev.koi.node.status.ClusterView;
 import java.time.Duration;
@@ -28,7 +29,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Probes the masters of the groups whose services have {@code probe_interval}. */
-public final class ProbeMonitor {
+public final class ProbeMonitor implements Component {
 
   private static final Duration PERIOD = Duration.ofMillis(250);
 
@@ -81,10 +82,12 @@ public final class ProbeMonitor {
   }
 
   /** See {@link GroupProbes#hasPooler}. It is cheap enough for every event. */
-  public boolean hasPooler() {
+  @Override
+  public boolean needsCurrentState() {
     return hasPooler;
   }
 
+  @Override
   public void step(Moment now) {
     if (due != null && now.isBefore(due)) {
       return;
@@ -201,7 +204,7 @@ public final class ProbeMonitor {
     }
   }
 
-  /** What this node says in {@code koi status}. */
+  @Override
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>(poolers.findings());
     if (belowLevel) {

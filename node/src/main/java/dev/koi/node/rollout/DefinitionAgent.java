@@ -265,7 +265,6 @@ public final class DefinitionAgent implements RequestHandler {
       runnerDue |= rollout.step();
     }
     follow();
-    drills.step(now);
     for (Waiting one : waiting.isEmpty() ? List.<Waiting>of() : List.copyOf(waiting)) {
       NodeProgress progress = progress(one.request());
       if (!progress.isBusy() || !progress.equals(one.known()) || !now.isBefore(one.until())) {
@@ -277,7 +276,7 @@ public final class DefinitionAgent implements RequestHandler {
 
   @Override
   public Moment nextWake(Moment now, Moment atLatest) {
-    Moment next = runnerDue ? now : drills.nextWake(atLatest);
+    Moment next = runnerDue ? now : atLatest;
     for (Waiting one : waiting) {
       next = next.min(one.until());
     }
@@ -291,16 +290,15 @@ public final class DefinitionAgent implements RequestHandler {
     waiting.clear();
     export.close(stopping);
     backups.close(stopping);
-    drills.close();
   }
 
   static void answer(Reply reply, NodeAnswer answer) {
     reply.with(Response.done(DefinitionJson.pack(NodeAnswer.class, answer)));
   }
 
-  /** Whether a step is under way, which a successor could not continue. */
-  public boolean isBusy() {
-    return (rollout != null && rollout.hasSteps()) || drills.isBusy();
+  @Override
+  public boolean blocksHandover() {
+    return rollout != null && rollout.hasSteps();
   }
 
   /** The groups that this node would have after a change that it has checked; null if they stay. */
@@ -310,7 +308,7 @@ public final class DefinitionAgent implements RequestHandler {
   }
 
   /** Why this node would bring back old settings at a failover. */
-  public List<Finding> findings() {
+  public List<Finding> problems() {
     NodeRollout current = rollout;
     NodeProgress progress = current == null ? NodeProgress.UNKNOWN : current.progress(0);
     NodePlan plan = progress.plan();

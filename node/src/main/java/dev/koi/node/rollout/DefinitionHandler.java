@@ -366,7 +366,7 @@ public final class DefinitionHandler implements RequestHandler {
   }
 
   /** What the leader says in {@code koi status}. */
-  public List<Finding> findings() {
+  public List<Finding> problems() {
     List<Finding> all = new ArrayList<>(rolloutFindings());
     DrillArchive archive = term == null ? null : term.leader().archive();
     List<GroupName> drilled = archive == null ? List.of() : archive.groups();

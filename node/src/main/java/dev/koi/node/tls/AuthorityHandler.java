@@ -317,6 +317,7 @@ public final class AuthorityHandler implements RequestHandler {
   }
 
   /** What the user has to do about the authority. Only the leader says it. */
+  @Override
   public List<Finding> findings() {
     TlsState state = store.leads() ? store.state() : null;
     if (state == null) {

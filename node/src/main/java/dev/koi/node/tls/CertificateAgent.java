@@ -137,8 +137,9 @@ public final class CertificateAgent implements RequestHandler {
     throw new IllegalStateException("it only sends requests");
   }
 
-  /** Passes a scan on to the runner, but a new service only once its files are written. */
-  public void look(Event.Look look, Moment now) {
+  /** The runner learns of a new service only once its files are written. */
+  @Override
+  public boolean scanned(Event.Look look, Moment now) {
     Held before = held.remove(look.group());
     if (port != null && look instanceof Event.Found found) {
       List<String> known = services.stream().map(CertifiedService::folder).toList();
@@ -154,14 +155,14 @@ public final class CertificateAgent implements RequestHandler {
       }
       if (isNew || before != null) {
         held.put(found.group(), new Held(found, before == null ? now : before.since()));
-        return;
+        return true;
       }
     }
-    runnerInput.accept(look, now);
+    return false;
   }
 
-  /** Called before the runner's step. */
-  public void release(Moment now) {
+  @Override
+  public void beforeRunner(Moment now) {
     if (held.isEmpty()) {
       return;
     }
@@ -353,6 +354,7 @@ public final class CertificateAgent implements RequestHandler {
   }
 
   /** Why services lack the certificate that they should have. */
+  @Override
   public List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
     for (CertifiedService service : services) {
