@@ -465,9 +465,18 @@ final class SimNode {
   }
 
   private Journal journal() {
-    return (level, text) -> {
-      scene.trace().fold(index, "says", text.hashCode());
-      scene.trace().say(name(), () -> level + " " + text);
+    return new Journal() {
+      @Override
+      public void say(Level level, String text) {
+        scene.trace().fold(index, "says", text.hashCode());
+        scene.trace().say(name(), () -> level + " " + text);
+      }
+
+      @Override
+      public void fault(String text, Throwable cause) {
+        Journal oracle = (_, trace) -> scene.oracle().violated(scene.now(), name() + ": " + trace);
+        oracle.fault(text, cause);
+      }
     };
   }
 

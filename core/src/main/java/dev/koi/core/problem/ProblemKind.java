@@ -325,6 +325,11 @@ public enum ProblemKind {
       WARNING,
       "The node's guards were late in the last minute, so it is chosen last as master.",
       "Check the CPU load on that machine and on its hypervisor."),
+  INTERNAL_ERROR(
+      NOTICE,
+      "A defect in koi has failed a request that only reads, and the daemon goes on. It is a"
+          + " warning while it keeps the node from finding its own problems.",
+      "Report it, with the stack trace in the log there."),
   GUARDS_LIMITED(
       NOTICE,
       "The node's guards could not set up something that they use.",

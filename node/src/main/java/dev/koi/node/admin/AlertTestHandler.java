@@ -38,6 +38,11 @@ public final class AlertTestHandler implements RequestHandler {
   }
 
   @Override
+  public boolean onlyReads(Command command) {
+    return true;
+  }
+
+  @Override
   public void handle(Request request, Moment deadline, Moment now, Reply reply) {
     if (running == null) {
       running = examiner.testAlerts(self.configuration(), self.settings().name());

@@ -73,6 +73,12 @@ public final class BackupHandler implements RequestHandler {
     return Set.of(Command.BACKUP_READ);
   }
 
+  /** It begins a linearizable read, and work of the journal. */
+  @Override
+  public boolean onlyReads(Command command) {
+    return false;
+  }
+
   @Override
   public void handle(Request request, Moment deadline, Moment now, Reply reply) {
     Matcher words = ARGUMENT.matcher(Objects.requireNonNullElse(request.argument(), ""));

@@ -110,7 +110,8 @@ public final class ExplainHandler implements RequestHandler {
     List<Impact> impacts = survey.ask(one.scope(), one.since(), one.until(), now);
     if (impacts != null) {
       Situation at = cluster.situation(now);
-      tell(one.reply(), at == null ? null : simulate(one.request(), at, impacts));
+      Reply reply = one.reply();
+      reply.attempt(() -> tell(reply, at == null ? null : simulate(one.request(), at, impacts)));
     }
     return impacts != null;
   }

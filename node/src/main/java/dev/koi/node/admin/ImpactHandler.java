@@ -53,15 +53,14 @@ public final class ImpactHandler implements RequestHandler {
   }
 
   @Override
-  public void handle(Request request, Moment deadline, Moment now, Reply reply) {
-    try {
-      ask(DefinitionJson.read(ImpactQuestion.class, request.argument()), reply);
-    } catch (MalformedResponse e) {
-      reply.with(Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage())));
-    }
+  public boolean onlyReads(Command command) {
+    return true;
   }
 
-  private void ask(ImpactQuestion question, Reply reply) {
+  @Override
+  public void handle(Request request, Moment deadline, Moment now, Reply reply)
+      throws MalformedResponse {
+    ImpactQuestion question = DefinitionJson.read(ImpactQuestion.class, request.argument());
     GroupName group = question.group();
     List<ProbeCall.Service> all =
         services.services(group).stream()

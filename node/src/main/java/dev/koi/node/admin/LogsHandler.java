@@ -83,6 +83,11 @@ public final class LogsHandler implements RequestHandler {
   }
 
   @Override
+  public boolean onlyReads(Command command) {
+    return true;
+  }
+
+  @Override
   public void handle(Request request, Moment deadline, Moment now, Reply reply) {
     if (running.size() >= MAX_AT_ONCE) {
       reply.with(Response.refused(Refusal.OVERLOADED, "too many logs are being read at once"));

@@ -5,6 +5,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.base.Component;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Command;
+import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.util.Set;
@@ -24,8 +25,14 @@ public interface RequestHandler extends Component {
    * Replies once, now or in a later {@link #step}.
    *
    * @param deadline when to reply at the latest, done or not
+   * @throws MalformedResponse if the argument cannot be read; the router refuses the request
    */
-  void handle(Request request, Moment deadline, Moment now, Reply reply);
+  void handle(Request request, Moment deadline, Moment now, Reply reply) throws MalformedResponse;
+
+  /** Whether its work for this command changes no state, so that the daemon may survive a fault. */
+  default boolean onlyReads(Command command) {
+    return !command.changesTheCluster();
+  }
 
   /**
    * False if the handler may overrun the deadline: the router then answers a local caller itself.

@@ -7,6 +7,7 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.Forwarded.Question;
 import dev.koi.node.base.Post;
+import dev.koi.node.base.ReadFaults;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Clock;
@@ -36,6 +37,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -72,6 +74,7 @@ public final class RequestRouter {
   private final Forwarded forwarded = new Forwarded();
   private final Deadlines deadlines = new Deadlines();
   private final Components components;
+  private final ReadFaults faults;
   private Moment latest;
 
   /**
@@ -102,6 +105,7 @@ public final class RequestRouter {
   public RequestRouter(
       ClusterView cluster,
       Components components,
+      ReadFaults faults,
       Post post,
       Replies replies,
       Entropy entropy,
@@ -112,6 +116,7 @@ public final class RequestRouter {
       Diary diary) {
     this.self = cluster.self();
     this.components = components;
+    this.faults = faults;
     this.post = post;
     this.replies = replies;
     this.entropy = entropy;
@@ -266,7 +271,7 @@ public final class RequestRouter {
         reply(here.connection(), response);
       }
       case There there -> {
-        String line = ApiJson.write(response);
+        String line = line(response);
         forwarded.answered(there.question(), line, latest);
         post.to(
             there.question().from(), pager.message(there.question().id(), line, latest), latest);
@@ -376,9 +381,9 @@ public final class RequestRouter {
 
   private void deliver(Passed question, String line, Moment now) {
     RequestHandler handler = components.handlerOf(question.request().command());
-    replies.reply(
-        question.connection(),
-        handler == null ? line : handler.complete(question.request(), line, now));
+    Request request = question.request();
+    Supplier<String> whole = () -> handler == null ? line : handler.complete(request, line, now);
+    replies.reply(question.connection(), faults.attempt(what(request), whole, this::failureLine));
   }
 
   /** The inside before this one was asked, and this is the answer. */
@@ -527,7 +532,7 @@ public final class RequestRouter {
       BiConsumer<Moment, Reply> read =
           (then, reply) -> {
             if (isMine(request, then)) {
-              handler.handle(request, deadline, then, reply);
+              handle(handler, request, deadline, then, reply);
             } else {
               reply.again();
             }
@@ -536,7 +541,7 @@ public final class RequestRouter {
     } else if (handler != null) {
       Reply reply =
           handler.keepsDeadline() ? plainReplyTo(asker, request) : replyTo(asker, request);
-      handler.handle(request, deadline, now, reply);
+      handle(handler, request, deadline, now, reply);
     } else if (request.command() == Command.RECONFIGURE) {
       reloader.order(request.by(), request.noWait() ? null : asker.owed(), deadline, back);
     } else {
@@ -544,6 +549,22 @@ public final class RequestRouter {
           Response.refused(
               Refusal.FAILED, "This daemon cannot answer " + request.command().word()));
     }
+  }
+
+  private void handle(
+      RequestHandler handler, Request request, Moment deadline, Moment now, Reply caller) {
+    Reply reply =
+        handler.onlyReads(request.command())
+            ? new ReadReply(caller, faults, what(request), this::failure)
+            : caller;
+    reply.attempt(
+        () -> {
+          try {
+            handler.handle(request, deadline, now, reply);
+          } catch (MalformedResponse e) {
+            reply.with(Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage())));
+          }
+        });
   }
 
   /** This node's own view costs as much as the leader's. */
@@ -560,8 +581,12 @@ public final class RequestRouter {
 
   private Response unanswered(Request request, Moment now) {
     RequestHandler handler = components.handlerOf(request.command());
-    Response own = handler == null ? null : handler.withoutLeader(request, now);
-    return own == null ? waits.unanswered(request, now) : own;
+    Supplier<Response> alone =
+        () -> {
+          Response own = handler == null ? null : handler.withoutLeader(request, now);
+          return own == null ? waits.unanswered(request, now) : own;
+        };
+    return faults.attempt(what(request), alone, this::failure);
   }
 
   private static Response malformed(MalformedRequest why) {
@@ -569,6 +594,25 @@ public final class RequestRouter {
   }
 
   private void reply(long connection, Response response) {
-    replies.reply(connection, ApiJson.write(response));
+    replies.reply(connection, line(response));
+  }
+
+  private String line(Response response) {
+    return faults.attempt("writing an answer", () -> ApiJson.write(response), this::failureLine);
+  }
+
+  private String failureLine(String text) {
+    return ApiJson.write(failure(text));
+  }
+
+  private Response failure(String text) {
+    return Response.refused(
+        Refusal.FAILED,
+        "On %s, %s. The daemon goes on. Please report it, with the stack trace in the log there."
+            .formatted(self.settings().name(), text));
+  }
+
+  private static String what(Request request) {
+    return "the request `" + request.command().word() + "`";
   }
 }

@@ -73,6 +73,12 @@ final class StoreDesk implements RequestHandler {
     return false;
   }
 
+  /** A linearizable read begins a round of the consensus protocol. */
+  @Override
+  public boolean onlyReads(Command command) {
+    return false;
+  }
+
   @Override
   public void handle(Request request, Moment deadline, Moment now, Reply reply) {
     Open desk = open();

@@ -41,6 +41,7 @@ import dev.koi.node.admin.TimerRunsHandler;
 import dev.koi.node.admin.UpgradeHandler;
 import dev.koi.node.base.Component;
 import dev.koi.node.base.Post;
+import dev.koi.node.base.ReadFaults;
 import dev.koi.node.base.Self;
 import dev.koi.node.base.Settings;
 import dev.koi.node.connection.ConnectionTracker;
@@ -295,9 +296,10 @@ final class DaemonAssembly {
             post,
             watchmen);
     connectivity = new Connectivity(self, links, state);
+    ReadFaults readFaults = new ReadFaults(ports.journal(), ports.clock());
     health =
         new HealthMonitor(
-            cluster, faults, store, diary, connectivity::isUnsteady, reporting::health);
+            cluster, faults, readFaults, store, diary, connectivity::isUnsteady, reporting::health);
     health.monitor(connectivity::findings);
     if (gateway != null) {
       health.monitor(gateway::findings);
@@ -316,6 +318,7 @@ final class DaemonAssembly {
     onlooker = new Onlooker(self, diary, runner::givingUp, state, heartbeats);
 
     components = new Components(health);
+    components.register(readFaults);
     AnswerPager pager = new AnswerPager(ports.entropy());
     fromAfar = new FromAfar(links, post, diary, ports.replies(), ports.clock()::now, pager);
     declarer =
@@ -383,6 +386,7 @@ final class DaemonAssembly {
         new RequestRouter(
             cluster,
             components,
+            readFaults,
             post,
             fromAfar,
             ports.entropy(),
@@ -406,7 +410,7 @@ final class DaemonAssembly {
             definitions::proofs,
             definitions::log,
             services);
-    problemEvents = new ProblemEvents(cluster, status, chronicle, diary, ports.clock());
+    problemEvents = new ProblemEvents(cluster, status, chronicle, diary, ports.clock(), readFaults);
     components.register(new StatusHandler(status, new FailureList(cluster)));
     components.register(
         new LocalHandler(cluster, status, runner::leaseView, post, ports.entropy()));

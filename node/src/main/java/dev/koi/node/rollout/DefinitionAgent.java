@@ -108,18 +108,18 @@ public final class DefinitionAgent implements RequestHandler {
   }
 
   @Override
-  public void handle(Request asked, Moment deadline, Moment now, Reply reply) {
+  public boolean onlyReads(Command command) {
+    return command == Command.BACKUP_LIST;
+  }
+
+  @Override
+  public void handle(Request asked, Moment deadline, Moment now, Reply reply)
+      throws MalformedResponse {
     if (asked.command() == Command.BACKUP_LIST) {
       backups.asked(copy, asked.group(), reply);
       return;
     }
-    NodeRequest request;
-    try {
-      request = DefinitionJson.read(NodeRequest.class, asked.argument());
-    } catch (MalformedResponse e) {
-      reply.with(Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage())));
-      return;
-    }
+    NodeRequest request = DefinitionJson.read(NodeRequest.class, asked.argument());
     if (copy == null) {
       answer(reply, NodeAnswer.of(NodeProgress.of(NodePlan.of(0, List.of()))));
     } else if (request.kind() == NodeRequest.Kind.EXPORT) {

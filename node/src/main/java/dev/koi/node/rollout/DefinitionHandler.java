@@ -132,7 +132,8 @@ public final class DefinitionHandler implements RequestHandler {
   }
 
   @Override
-  public void handle(Request request, Moment deadline, Moment now, Reply reply) {
+  public void handle(Request request, Moment deadline, Moment now, Reply reply)
+      throws MalformedResponse {
     Term current = term();
     if (!cluster.self().configuration().cluster().hasStore()) {
       reply.with(
@@ -183,14 +184,9 @@ public final class DefinitionHandler implements RequestHandler {
         DefinitionViews.view(log, lines, current.driver(), cluster, stepped));
   }
 
-  private void change(Term current, Request envelope, Reply reply, Moment now) {
-    ChangeRequest request;
-    try {
-      request = DefinitionJson.read(ChangeRequest.class, envelope.argument());
-    } catch (MalformedResponse e) {
-      reply.with(Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage())));
-      return;
-    }
+  private void change(Term current, Request envelope, Reply reply, Moment now)
+      throws MalformedResponse {
+    ChangeRequest request = DefinitionJson.read(ChangeRequest.class, envelope.argument());
     due = now;
     if (request.intent() == ChangeRequest.Intent.CANCEL) {
       cancel(current, request.id(), envelope, reply, now);

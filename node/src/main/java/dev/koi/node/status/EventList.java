@@ -72,7 +72,7 @@ public final class EventList {
     for (Follower one : List.copyOf(followers)) {
       if (!now.isBefore(one.until()) || chronicle.upTo(one.seen()) < settled) {
         followers.remove(one);
-        one.reply().with(response(one.request(), now));
+        one.reply().attempt(() -> one.reply().with(response(one.request(), now)));
       }
     }
   }

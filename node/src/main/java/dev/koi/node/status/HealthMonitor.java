@@ -3,8 +3,10 @@ package dev.koi.node.status;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.problem.Finding;
+import dev.koi.core.problem.Severity;
 import dev.koi.core.reason.NodeReason;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.ReadFaults;
 import dev.koi.node.events.Diary;
 import dev.koi.node.quorum.Backend;
 import dev.koi.node.quorum.StoreTrouble;
@@ -15,6 +17,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Collects this node's own problems, logs those that nothing else logs, and publishes them. */
@@ -28,6 +31,7 @@ public final class HealthMonitor {
 
   private final ClusterView cluster;
   private final LocalFaults faults;
+  private final ReadFaults readFaults;
   private final Backend store;
   private final Diary diary;
   private final Predicate<Moment> unsteady;
@@ -43,11 +47,13 @@ public final class HealthMonitor {
   public HealthMonitor(
       ClusterView cluster,
       LocalFaults faults,
+      ReadFaults readFaults,
       Backend store,
       Diary diary,
       Predicate<Moment> unsteady,
       Consumer<NodeHealth> publisher) {
     this.faults = faults;
+    this.readFaults = readFaults;
     this.store = store;
     this.cluster = cluster;
     this.diary = diary;
@@ -116,13 +122,21 @@ public final class HealthMonitor {
   }
 
   List<Finding> ownFindings(Moment now) {
-    return OwnProblems.findings(cluster, faults, now);
+    return collect(() -> OwnProblems.findings(cluster, faults, now));
+  }
+
+  /** While a source fails, its problems are unknown, so the verdict must not be OK. */
+  private List<Finding> collect(Supplier<List<Finding>> source) {
+    return readFaults.attempt(
+        "looking for this node's problems",
+        source,
+        text -> List.of(ReadFaults.finding(text).with(Severity.WARNING)));
   }
 
   private List<Finding> monitored(Moment now) {
     List<Finding> findings = new ArrayList<>(store.stalls(now));
     findings.addAll(resources);
-    sources.forEach(source -> findings.addAll(source.apply(now)));
+    sources.forEach(source -> findings.addAll(collect(() -> source.apply(now))));
     return findings;
   }
 

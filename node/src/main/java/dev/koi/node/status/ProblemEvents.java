@@ -3,10 +3,13 @@ package dev.koi.node.status;
 import dev.koi.core.event.Timeline;
 import dev.koi.core.message.Happening;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.ReadFaults;
 import dev.koi.node.events.Chronicle;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Clock;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +35,7 @@ public final class ProblemEvents {
   private final Chronicle chronicle;
   private final Diary diary;
   private final Clock clock;
+  private final ReadFaults faults;
   private @Nullable ProblemChanges changes;
   private @Nullable Moment due;
 
@@ -39,12 +43,18 @@ public final class ProblemEvents {
   private int terms;
 
   public ProblemEvents(
-      ClusterView cluster, StatusBuilder status, Chronicle chronicle, Diary diary, Clock clock) {
+      ClusterView cluster,
+      StatusBuilder status,
+      Chronicle chronicle,
+      Diary diary,
+      Clock clock,
+      ReadFaults faults) {
     this.cluster = cluster;
     this.status = status;
     this.chronicle = chronicle;
     this.diary = diary;
     this.clock = clock;
+    this.faults = faults;
   }
 
   public void step(Moment now) {
@@ -73,7 +83,9 @@ public final class ProblemEvents {
       changes = new ProblemChanges(Timeline.of(chronicle.all()));
       status.dateProblemsBy(changes::dated);
     }
-    for (Happening event : changes.update(status.problems(now), clock.wall())) {
+    ProblemChanges known = changes;
+    Supplier<List<Happening>> update = () -> known.update(status.problems(now), clock.wall());
+    for (Happening event : faults.attempt("sampling the problems", update, _ -> List.of())) {
       diary.info(event.why());
       chronicle.add(event);
     }

@@ -12,4 +12,12 @@ public interface Reply {
    * this node began may still happen; that it happens once is the request's to see to.
    */
   void again();
+
+  /**
+   * Runs work for this request. If the request only reads, an exception in it fails the request; otherwise
+   * it ends the daemon. Use it for each part of the work that follows in a later event.
+   */
+  default void attempt(Runnable work) {
+    work.run();
+  }
 }

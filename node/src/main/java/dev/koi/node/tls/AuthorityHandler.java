@@ -84,7 +84,8 @@ public final class AuthorityHandler implements RequestHandler {
   }
 
   @Override
-  public void handle(Request request, Moment deadline, Moment now, Reply reply) {
+  public void handle(Request request, Moment deadline, Moment now, Reply reply)
+      throws MalformedResponse {
     if (!store.exists() || ports.files().certificates() == null) {
       reply.with(
           Response.refused(
@@ -96,17 +97,10 @@ public final class AuthorityHandler implements RequestHandler {
               Refusal.NOT_ELIGIBLE, "an authority needs `koi upgrade finalize` first"));
     } else if (!store.leads()) {
       reply.again();
+    } else if (request.command() == Command.TLS_REPORT) {
+      reported(DefinitionJson.read(TlsReport.class, request.argument()), now, reply);
     } else {
-      try {
-        if (request.command() == Command.TLS_REPORT) {
-          reported(DefinitionJson.read(TlsReport.class, request.argument()), now, reply);
-        } else {
-          ordered(
-              DefinitionJson.read(TlsOrder.class, request.argument()), request.by(), now, reply);
-        }
-      } catch (MalformedResponse e) {
-        reply.with(Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage())));
-      }
+      ordered(DefinitionJson.read(TlsOrder.class, request.argument()), request.by(), now, reply);
     }
   }
 
