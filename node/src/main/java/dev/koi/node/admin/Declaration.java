@@ -40,6 +40,7 @@ public final class Declaration {
   final List<String> errors = new ArrayList<>();
   Moment nextSend;
   boolean sent;
+  boolean askedScripts;
 
   private final SortedMap<GroupName, GroupConfig> groups;
   private final SortedSet<GroupName> dropped;

@@ -16,13 +16,13 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.PeerCalls;
 import dev.koi.node.base.Post;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Folders;
 import dev.koi.node.status.ClusterView;
-import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.datagram.MessageCodec;
 import dev.koi.wire.frame.Frame;
@@ -58,7 +58,7 @@ public final class GroupDeclarer {
   private final Folders folders;
   private final Entropy entropy;
   private final Diary diary;
-  private final RunnerNames runners;
+  private final PeerCalls calls;
 
   /** The groups in the state file of the run before. */
   private final Set<GroupName> earlier;
@@ -80,6 +80,7 @@ public final class GroupDeclarer {
   public GroupDeclarer(
       ClusterView cluster,
       Post post,
+      PeerCalls calls,
       Folders folders,
       Entropy entropy,
       Diary diary,
@@ -90,7 +91,7 @@ public final class GroupDeclarer {
     this.folders = folders;
     this.entropy = entropy;
     this.diary = diary;
-    this.runners = new RunnerNames(cluster, post);
+    this.calls = calls;
   }
 
   /**
@@ -186,31 +187,29 @@ public final class GroupDeclarer {
         new Declaration(entropy.draw(), purpose, groups, dropped, now, now.plus(PATIENCE));
     underWay.put(declaration.id, declaration);
     if (declaration.awaitsScripts()) {
-      runners.find(declaration.id, all -> readPackages(declaration.id, groups, all), now);
+      RunnerNames.find(
+          cluster,
+          calls,
+          diary,
+          declaration.deadline,
+          now,
+          all -> readPackages(declaration, groups, all));
     }
     return declaration;
   }
 
   /** A control script is asked for the priorities of the group's runners, or else of all. */
-  private void readPackages(long id, SortedMap<GroupName, GroupConfig> groups, Set<NodeName> all) {
+  private void readPackages(
+      Declaration declaration, SortedMap<GroupName, GroupConfig> groups, Set<NodeName> all) {
+    declaration.askedScripts = true;
     groups.forEach(
         (name, group) -> {
           if (group.type() == GroupSpec.Type.PACKAGE) {
             Set<NodeName> nodes =
                 group.runners().isEmpty() ? all : new LinkedHashSet<>(group.runners());
-            folders.readPackage(id, name, group.folder(), nodes);
+            folders.readPackage(declaration.id, name, group.folder(), nodes);
           }
         });
-  }
-
-  /** Returns whether it answers a request for the names of the runners. */
-  public boolean answered(Message.Answer answer) {
-    try {
-      return runners.answered(answer);
-    } catch (MalformedResponse e) {
-      diary.warn("Cannot read the leader's list of nodes: " + e.getMessage());
-      return true;
-    }
   }
 
   public void scriptRead(Event.PackageRead read) {
@@ -230,7 +229,7 @@ public final class GroupDeclarer {
 
   public void step(Moment now) {
     declareMissing(now);
-    runners.step(now);
+
     if (!underWay.isEmpty()) {
       underWay.values().forEach(declaration -> advance(declaration, now));
       underWay.values().removeIf(declaration -> declaration.outcome() != null);
@@ -241,7 +240,7 @@ public final class GroupDeclarer {
   }
 
   public Moment nextWake(Moment atLatest) {
-    Moment next = runners.nextWake(atLatest);
+    Moment next = atLatest;
     for (Declaration declaration : underWay.values()) {
       next = next.min(declaration.awaitsScripts() ? declaration.deadline : declaration.nextSend);
     }
@@ -266,7 +265,7 @@ public final class GroupDeclarer {
   }
 
   private void timedOut(Declaration declaration) {
-    if (!runners.cancel(declaration.id) && declaration.awaitsScripts()) {
+    if (declaration.askedScripts && declaration.awaitsScripts()) {
       declaration.end(
           Refusal.NOT_IN_TIME, List.of("A control script did not answer `echo` in time."));
     } else if (declaration.sent) {

@@ -40,6 +40,7 @@ import dev.koi.node.admin.StatusHandler;
 import dev.koi.node.admin.TimerRunsHandler;
 import dev.koi.node.admin.UpgradeHandler;
 import dev.koi.node.base.Component;
+import dev.koi.node.base.PeerCalls;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.ReadFaults;
 import dev.koi.node.base.Self;
@@ -125,6 +126,7 @@ final class DaemonAssembly {
   final Self self;
   final Links links;
   final Post post;
+  final PeerCalls calls;
   final Chronicle chronicle;
   final Diary diary;
   final HistorySync history;
@@ -195,6 +197,7 @@ final class DaemonAssembly {
         new LinkSettings(clusterId, self.id(), settings.transport().addresses());
     links = new Links(linkSettings, settings.keys(), ports.entropy());
     post = new Post(self.id(), links, ports.datagrams());
+    calls = new PeerCalls(post::to, ports.entropy());
 
     chronicle = new Chronicle(self.teller(), ports.clock());
     HandoverState.Counters counted = self.counted();
@@ -319,11 +322,18 @@ final class DaemonAssembly {
 
     components = new Components(health);
     components.register(readFaults);
+    components.register(calls);
     AnswerPager pager = new AnswerPager(ports.entropy());
     fromAfar = new FromAfar(links, post, diary, ports.replies(), ports.clock()::now, pager);
     declarer =
         new GroupDeclarer(
-            cluster, post, ports.folders(), ports.entropy(), diary, loaded.groups().keySet());
+            cluster,
+            post,
+            calls,
+            ports.folders(),
+            ports.entropy(),
+            diary,
+            loaded.groups().keySet());
     declarations = new DeclarationServer(cluster, state, controller, post, diary);
     joins = new JoinService(cluster, store::replica, links, ports, diary);
     reloading =
@@ -412,8 +422,7 @@ final class DaemonAssembly {
             services);
     problemEvents = new ProblemEvents(cluster, status, chronicle, diary, ports.clock(), readFaults);
     components.register(new StatusHandler(status, new FailureList(cluster)));
-    components.register(
-        new LocalHandler(cluster, status, runner::leaseView, post, ports.entropy()));
+    components.register(new LocalHandler(cluster, status, runner::leaseView, calls));
     components.register(
         new ExplainHandler(
             cluster, ports.clock(), failovers, health, status, survey, definitions::isRollingOut));
