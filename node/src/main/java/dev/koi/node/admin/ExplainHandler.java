@@ -5,7 +5,6 @@ import dev.koi.core.elector.Situation;
 import dev.koi.core.impact.Impact;
 import dev.koi.core.impact.ImpactQuestion;
 import dev.koi.core.impact.ImpactScope;
-import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.FailoverRecorder;
@@ -49,6 +48,7 @@ public final class ExplainHandler implements RequestHandler {
   private final Clock clock;
   private @Nullable Moment removalsDue;
   private @Nullable Moment lookDue;
+  private long answersSeen;
   private final List<Waiting> waiting = new ArrayList<>();
 
   public ExplainHandler(
@@ -157,7 +157,8 @@ public final class ExplainHandler implements RequestHandler {
   public void step(Moment now) {
     recorder.step(now, group -> !cluster.agreed().spec().isDeclared(group));
     // Each message causes a step, and a simulation may have a question for every group.
-    if (lookDue == null || !now.isBefore(lookDue)) {
+    if (!now.isBefore(nextLook(now))) {
+      answersSeen = survey.answers();
       lookDue = now.plus(LOOK_AGAIN);
       waiting.removeIf(one -> answer(one, now));
     }
@@ -174,17 +175,12 @@ public final class ExplainHandler implements RequestHandler {
   }
 
   @Override
-  public boolean answered(Message.Answer answer, Moment now) {
-    boolean awaited = survey.answered(answer, now);
-    if (awaited) {
-      lookDue = null;
-    }
-    return awaited;
+  public Moment nextWake(Moment now, Moment atLatest) {
+    return waiting.isEmpty() ? atLatest : atLatest.min(nextLook(now));
   }
 
-  @Override
-  public Moment nextWake(Moment now, Moment atLatest) {
-    return waiting.isEmpty() ? atLatest : atLatest.min(lookDue == null ? now : lookDue);
+  private Moment nextLook(Moment now) {
+    return lookDue == null || answersSeen != survey.answers() ? now : lookDue;
   }
 
   @Override

@@ -5,24 +5,20 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.impact.Impact;
 import dev.koi.core.impact.ImpactQuestion;
 import dev.koi.core.impact.ImpactScope;
-import dev.koi.core.message.Message;
 import dev.koi.core.time.Moment;
-import dev.koi.node.base.Post;
-import dev.koi.node.port.Entropy;
+import dev.koi.node.base.PeerAnswer;
+import dev.koi.node.base.PeerCalls;
+import dev.koi.node.base.PeerRequest;
 import dev.koi.node.status.ClusterView;
-import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
-import dev.koi.wire.api.DefinitionJson;
 import dev.koi.wire.api.ImpactAnswer;
-import dev.koi.wire.api.MalformedResponse;
-import dev.koi.wire.api.Request;
-import dev.koi.wire.api.Response;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,20 +35,17 @@ public final class ImpactSurvey {
 
   private static final Duration RESEND = Duration.ofMillis(300);
 
-  private record Open(Message.Ask ask, Moment began, Moment sent) {}
-
   private record Known(List<Impact> impacts, Moment at) {}
 
   private final ClusterView cluster;
-  private final Post post;
-  private final Entropy entropy;
-  private final Map<ImpactQuestion, Open> open = new LinkedHashMap<>();
+  private final PeerCalls calls;
+  private final Map<ImpactQuestion, PeerCalls.Call<?>> open = new LinkedHashMap<>();
   private final Map<ImpactQuestion, Known> known = new HashMap<>();
+  private long answers;
 
-  public ImpactSurvey(ClusterView cluster, Post post, Entropy entropy) {
+  public ImpactSurvey(ClusterView cluster, PeerCalls calls) {
     this.cluster = cluster;
-    this.post = post;
-    this.entropy = entropy;
+    this.calls = calls;
   }
 
   /**
@@ -62,7 +55,7 @@ public final class ImpactSurvey {
    * @param until from then on nothing is asked, and a missing answer is stated as such
    */
   public @Nullable List<Impact> ask(ImpactScope scope, Moment since, Moment until, Moment now) {
-    open.values().removeIf(o -> now.since(o.began()).compareTo(ImpactQuestion.LONGEST_WAIT) > 0);
+
     known.values().removeIf(each -> now.since(each.at()).compareTo(KEPT.multipliedBy(2)) > 0);
     if (now.isBefore(until)) {
       List<ImpactQuestion> missing =
@@ -88,8 +81,7 @@ public final class ImpactSurvey {
   }
 
   private void send(ImpactQuestion question, Moment now) {
-    Open last = open.get(question);
-    if (last == null ? !hasRoomFor(question) : now.isBefore(last.sent().plus(RESEND))) {
+    if (!open.containsKey(question) && !hasRoomFor(question)) {
       return;
     }
     Peer peer = cluster.heard().named(question.node().text()).orElse(null);
@@ -97,10 +89,19 @@ public final class ImpactSurvey {
       end(question, unanswered(question, "the node is not heard"), now);
     } else if (!peer.card().supports(FeatureLevel.IMPACT)) {
       end(question, unknown(question), now);
-    } else {
-      Message.Ask ask = last == null ? request(question) : last.ask();
-      open.put(question, new Open(ask, last == null ? now : last.began(), now));
-      post.to(peer.id(), ask, now);
+    } else if (!open.containsKey(question)) {
+      var request =
+          PeerRequest.of(Command.IMPACT, ImpactQuestion.class, question, ImpactAnswer.class);
+      Moment deadline = now.plus(ImpactQuestion.LONGEST_WAIT);
+      open.put(
+          question,
+          calls.ask(
+              peer::id,
+              request,
+              RESEND,
+              deadline,
+              now,
+              (answer, at) -> take(question, answer, at)));
     }
   }
 
@@ -112,37 +113,23 @@ public final class ImpactSurvey {
     return alike < MAX_IN_FLIGHT;
   }
 
-  private Message.Ask request(ImpactQuestion question) {
-    String argument = DefinitionJson.write(ImpactQuestion.class, question);
-    return new Message.Ask(
-        entropy.draw(), ApiJson.write(Request.of(Command.IMPACT).with(argument, Duration.ZERO)));
+  private void take(ImpactQuestion question, PeerAnswer<ImpactAnswer> answer, Moment now) {
+    open.remove(question);
+    if (answer.outcome() != PeerAnswer.Outcome.TIMED_OUT) { // a later plan asks again
+      answers++;
+      ImpactAnswer value = answer.value();
+      end(question, value == null ? unanswered(question, answer.why()) : value.impacts(), now);
+    }
   }
 
-  /** Returns whether it answers one of these questions. */
-  boolean answered(Message.Answer answer, Moment now) {
-    for (Map.Entry<ImpactQuestion, Open> each : open.entrySet()) {
-      if (each.getValue().ask().id() == answer.id()) {
-        end(each.getKey(), read(each.getKey(), answer.response()), now);
-        return true;
-      }
-    }
-    return false;
+  /** Grows with each answer of a node. */
+  long answers() {
+    return answers;
   }
 
   private void end(ImpactQuestion question, List<Impact> impacts, Moment now) {
-    open.remove(question);
+    Optional.ofNullable(open.remove(question)).ifPresent(PeerCalls.Call::cancel);
     known.put(question, new Known(impacts, now));
-  }
-
-  private static List<Impact> read(ImpactQuestion question, String line) {
-    try {
-      Response response = ApiJson.response(line);
-      return response.refusal() == null
-          ? DefinitionJson.read(ImpactAnswer.class, response.message()).impacts()
-          : unanswered(question, String.valueOf(response.message()));
-    } catch (MalformedResponse e) {
-      return unanswered(question, "its answer cannot be read: " + e.getMessage());
-    }
   }
 
   private static List<Impact> unanswered(ImpactQuestion question, String cause) {

@@ -355,7 +355,7 @@ final class DaemonAssembly {
         new DefinitionAgent(
             cluster, ports, updates, drills, reloading::order, reporting::sequence, diary);
     impacts = new ImpactHandler(cluster, ports, updates);
-    ImpactSurvey survey = new ImpactSurvey(cluster, post, ports.entropy());
+    ImpactSurvey survey = new ImpactSurvey(cluster, calls);
     definitions =
         new DefinitionHandler(
             cluster,
