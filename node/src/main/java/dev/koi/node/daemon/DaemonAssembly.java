@@ -365,7 +365,7 @@ final class DaemonAssembly {
             declarations,
             definitionAgent,
             survey,
-            post,
+            calls,
             ports.entropy(),
             diary);
     authority = new AuthorityHandler(cluster, store::replica, ports, diary);

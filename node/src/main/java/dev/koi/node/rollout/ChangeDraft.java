@@ -4,7 +4,6 @@ import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.declare.DeclarationPlan;
 import dev.koi.core.drill.Drill;
 import dev.koi.core.elector.Situation;
-import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
@@ -110,10 +109,6 @@ final class ChangeDraft {
     }
 
     waiting = new Waiting(request, envelope, reply, now.plus(LONGEST_ANSWER));
-  }
-
-  boolean answered(Message.Answer answer) {
-    return checks != null && checks.answered(answer);
   }
 
   void step(Situation at) {

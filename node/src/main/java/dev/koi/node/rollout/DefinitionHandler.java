@@ -5,7 +5,6 @@ import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.declare.DeclarationPlan;
 import dev.koi.core.drill.DrillProofs;
 import dev.koi.core.elector.Situation;
-import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.problem.Finding;
 import dev.koi.core.problem.ProblemKind;
@@ -19,7 +18,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.admin.DeclarationServer;
 import dev.koi.node.admin.ImpactSurvey;
 import dev.koi.node.admin.RequestHandler;
-import dev.koi.node.base.Post;
+import dev.koi.node.base.PeerCalls;
 import dev.koi.node.controller.ClusterState;
 import dev.koi.node.controller.Controller;
 import dev.koi.node.drill.DrillViews;
@@ -73,7 +72,7 @@ public final class DefinitionHandler implements RequestHandler {
   private final DeclarationServer declarations;
   private final DefinitionAgent agent;
   private final ImpactSurvey survey;
-  private final Post post;
+  private final PeerCalls calls;
   private final Entropy entropy;
   private final Diary diary;
 
@@ -109,7 +108,7 @@ public final class DefinitionHandler implements RequestHandler {
       DeclarationServer declarations,
       DefinitionAgent agent,
       ImpactSurvey survey,
-      Post post,
+      PeerCalls calls,
       Entropy entropy,
       Diary diary) {
     this.cluster = cluster;
@@ -119,7 +118,7 @@ public final class DefinitionHandler implements RequestHandler {
     this.declarations = declarations;
     this.agent = agent;
     this.survey = survey;
-    this.post = post;
+    this.calls = calls;
     this.entropy = entropy;
     this.diary = diary;
     this.cancellations = new Cancellations(state, controller, diary);
@@ -239,7 +238,8 @@ public final class DefinitionHandler implements RequestHandler {
       DefinitionStore store = new DefinitionStore(member);
       DrillArchive archive = new DrillArchive(store, diary);
       var sender =
-          new NodeChannels.Sender(cluster.self(), post, entropy, state.term(), () -> ++sequence);
+          new NodeChannels.Sender(
+              cluster.self(), calls, entropy, state.term(), () -> ++sequence, this::answered);
       term =
           new Term(
               state.term(),
@@ -274,14 +274,9 @@ public final class DefinitionHandler implements RequestHandler {
     return groups == null ? null : declarations.preview(groups);
   }
 
-  @Override
-  public boolean answered(Message.Answer answer, Moment now) {
-    boolean ours =
-        (term != null && (term.driver().answered(answer) || term.rechecks().answered(answer)))
-            || drafts.values().stream().anyMatch(draft -> draft.answered(answer));
-    due = ours ? now : due;
-    busy |= ours;
-    return ours;
+  private void answered(Moment now) {
+    due = now;
+    busy = term != null;
   }
 
   @Override

@@ -3,7 +3,6 @@ package dev.koi.node.rollout;
 import dev.koi.core.drill.DrillProgress;
 import dev.koi.core.drill.DrillResult;
 import dev.koi.core.elector.Situation;
-import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.rollout.DrillRepairs;
@@ -112,9 +111,5 @@ final class DrillRechecks {
       check = null;
       due = at.now().plus(INTERVAL);
     }
-  }
-
-  boolean answered(Message.Answer answer) {
-    return check != null && check.channels().answered(answer);
   }
 }

@@ -3,7 +3,6 @@ package dev.koi.node.rollout;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
-import dev.koi.core.message.Message;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.rollout.NodePlan;
@@ -11,18 +10,15 @@ import dev.koi.core.rollout.NodeProgress;
 import dev.koi.core.rollout.RolloutAction;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.time.Moment;
-import dev.koi.node.base.Post;
+import dev.koi.node.base.PeerAnswer;
+import dev.koi.node.base.PeerCalls;
+import dev.koi.node.base.PeerRequest;
 import dev.koi.node.base.Self;
 import dev.koi.node.port.Entropy;
-import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Bundle;
 import dev.koi.wire.api.Command;
-import dev.koi.wire.api.DefinitionJson;
-import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.NodeAnswer;
 import dev.koi.wire.api.NodeRequest;
-import dev.koi.wire.api.Request;
-import dev.koi.wire.api.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -47,15 +44,21 @@ final class NodeChannels {
   /** In one request. */
   private static final int MAX_STARTS = 100;
 
-  /** Makes the envelopes of requests. */
-  record Sender(Self self, Post post, Entropy entropy, long term, LongSupplier sequence) {}
+  /** What the requests of one term share. {@code answered} is told the time of each answer. */
+  record Sender(
+      Self self,
+      PeerCalls calls,
+      Entropy entropy,
+      long term,
+      LongSupplier sequence,
+      Consumer<Moment> answered) {}
 
   private static final class Channel {
     private final Incarnation run;
     private final List<NodeRequest.Start> starts = new ArrayList<>();
     private NodeProgress progress = NodeProgress.UNKNOWN;
     private int need;
-    private Message.@Nullable Ask inFlight;
+    private PeerCalls.@Nullable Call<?> inFlight;
 
     /** How many of the starts the request in flight carries. */
     private int carried;
@@ -141,27 +144,28 @@ final class NodeChannels {
               && channel.progress.obstacle() != null
               && silence.compareTo(RETRY) >= 0;
       boolean wanted = channel.progress.isBusy() || !channel.starts.isEmpty() || replan;
-      Message.Ask ask = channel.inFlight;
+      PeerCalls.Call<?> ask = channel.inFlight;
       if (ask == null
           ? wanted
               && inFlight < MAX_IN_FLIGHT
               && (!channel.refused || silence.compareTo(RESEND) >= 0)
           : channel.need < 0 && channel.carried == 0 && !channel.starts.isEmpty()) {
         inFlight += ask == null ? 1 : 0;
-        ask = request(channel, replan);
-      } else if (ask == null || silence.compareTo(RESEND) < 0) {
-        continue;
+        request(entry.getKey(), channel, replan, now);
+      } else if (ask != null && silence.compareTo(RESEND) >= 0) {
+        channel.sent = now;
+        ask.repeat(now);
       }
-      channel.inFlight = ask;
-      channel.sent = now;
-      sender.post().to(entry.getKey(), ask, now);
     }
     return inFlight > 0
         || channels.values().stream()
             .anyMatch(c -> c.fresh && (c.progress.isBusy() || !c.starts.isEmpty()));
   }
 
-  private Message.Ask request(Channel channel, boolean replan) {
+  private void request(NodeId node, Channel channel, boolean replan, Moment now) {
+    if (channel.inFlight != null) {
+      channel.inFlight.cancel();
+    }
     boolean uploads = channel.need >= 0 && channel.need < bundle.pieces().size();
     channel.carried = uploads ? 0 : Math.min(channel.starts.size(), MAX_STARTS);
     NodeRequest request =
@@ -175,22 +179,11 @@ final class NodeChannels {
             uploads ? bundle.pieces().get(channel.need) : null,
             channel.starts.subList(0, channel.carried),
             replan);
-    String argument = DefinitionJson.write(NodeRequest.class, request);
-    return new Message.Ask(
-        sender.entropy().draw(),
-        ApiJson.write(Request.of(Command.DEFINITION_NODE).with(argument, Duration.ZERO)));
-  }
-
-  /** Returns whether it answers one of these requests. */
-  boolean answered(Message.Answer answer) {
-    for (Channel channel : channels.values()) {
-      if (channel.inFlight != null && channel.inFlight.id() == answer.id()) {
-        channel.inFlight = null;
-        take(channel, answer.response());
-        return true;
-      }
-    }
-    return false;
+    var typed =
+        PeerRequest.of(Command.DEFINITION_NODE, NodeRequest.class, request, NodeAnswer.class);
+    channel.sent = now;
+    channel.inFlight =
+        sender.calls().askOnce(node, typed, now, (answer, at) -> take(channel, answer, at));
   }
 
   /** Whether the node has begun none of its steps, as while it still gives up a lease. */
@@ -200,22 +193,23 @@ final class NodeChannels {
         && Objects.equals(answered.plan(), channel.progress.plan());
   }
 
-  private static void take(Channel channel, String line) {
-    try {
-      Response response = ApiJson.response(line);
-      channel.refused = response.refusal() != null;
-      if (!channel.refused) {
-        NodeAnswer answer = DefinitionJson.read(NodeAnswer.class, response.message());
-        channel.refused = hasDeclined(channel, answer.progress());
-        channel.need = answer.need();
-        channel.progress = answer.progress();
-        channel.starts.subList(0, channel.carried).clear();
-      }
-    } catch (MalformedResponse e) {
+  private void take(Channel channel, PeerAnswer<NodeAnswer> result, Moment now) {
+    channel.inFlight = null;
+    NodeAnswer answer = result.value();
+    if (answer != null) {
+      channel.refused = hasDeclined(channel, answer.progress());
+      channel.need = answer.need();
+      channel.progress = answer.progress();
+      channel.starts.subList(0, channel.carried).clear();
+    } else if (result.outcome() == PeerAnswer.Outcome.UNREADABLE) {
       channel.starts.clear();
-      channel.progress =
-          NodeProgress.of(NodePlan.refused(0, "its answer cannot be read: " + e.getMessage()));
+      channel.progress = NodeProgress.of(NodePlan.refused(0, result.why()));
+    } else {
+      channel.refused = true;
     }
     channel.carried = 0;
+    if (result.outcome() != PeerAnswer.Outcome.TIMED_OUT) {
+      sender.answered().accept(now);
+    }
   }
 }

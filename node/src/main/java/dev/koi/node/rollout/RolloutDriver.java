@@ -3,7 +3,6 @@ package dev.koi.node.rollout;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.elector.Situation;
-import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
@@ -248,11 +247,6 @@ final class RolloutDriver {
       replace(log.with(Holds.NONE), () -> {});
     }
     return true;
-  }
-
-  boolean answered(Message.Answer answer) {
-    return (work != null && work.channels.answered(answer))
-        || (ending != null && ending.answered(answer));
   }
 
   /** Of a roll-out that has stopped, only those that have ended: the others never will. */
