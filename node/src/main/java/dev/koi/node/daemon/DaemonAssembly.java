@@ -173,7 +173,7 @@ final class DaemonAssembly {
   final PrepareRequests prepareRequests;
   final DrillAgent drills;
   final ProbeMonitor probes;
-  final DrillTimer drillTimer;
+
   final DefinitionAgent definitionAgent;
   final DefinitionHandler definitions;
   final AuthorityHandler authority;
@@ -350,7 +350,7 @@ final class DaemonAssembly {
 
     drills = new DrillAgent(cluster, groupProbes, post, delays, diary);
     probes = new ProbeMonitor(cluster, groupProbes);
-    drillTimer = new DrillTimer(cluster, groupProbes, post, ports.clock());
+
     definitionAgent =
         new DefinitionAgent(
             cluster, ports, updates, drills, reloading::order, reporting::sequence, diary);
@@ -454,7 +454,7 @@ final class DaemonAssembly {
       components.register(new AlertTestHandler(self, examiner));
     }
     components.register(probes);
-    components.register(drillTimer);
+    components.register(new DrillTimer(cluster, groupProbes, calls, ports.clock()));
   }
 
   private static Self self(Settings settings, Ports ports, DurableState loaded, Moment now)

@@ -325,7 +325,7 @@ final class Dispatcher {
 
       case Message.Ask a -> due = node.router.ask(from, a, now);
       case Message.Answer a -> {
-        if (!node.calls.answered(a, now) && !node.drillTimer.answered(a, now)) {
+        if (!node.calls.answered(a, now)) {
           node.router.answer(a, now);
         }
       }

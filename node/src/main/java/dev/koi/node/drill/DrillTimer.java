@@ -2,7 +2,6 @@ package dev.koi.node.drill;
 
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.drill.Drill;
-import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.problem.Finding;
@@ -14,24 +13,22 @@ import dev.koi.core.service.DrillWindow;
 import dev.koi.core.service.Probing;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Component;
-import dev.koi.node.base.Post;
+import dev.koi.node.base.PeerAnswer;
+import dev.koi.node.base.PeerCalls;
+import dev.koi.node.base.PeerRequest;
 import dev.koi.node.port.Clock;
 import dev.koi.node.probe.GroupProbes;
 import dev.koi.node.status.ClusterView;
-import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DefinitionJson;
-import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Request;
-import dev.koi.wire.api.Response;
 import java.time.Duration;
 import java.time.LocalDateTime;
 import java.time.ZoneId;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -52,7 +49,7 @@ public final class DrillTimer implements Component {
   private static final class Attempts {
     private final long opens;
     private long id;
-    private long question;
+    private PeerCalls.@Nullable Call<?> question;
     private Moment due;
     private Duration pause = FIRST_PAUSE;
     private boolean done;
@@ -66,16 +63,16 @@ public final class DrillTimer implements Component {
 
   private final ClusterView cluster;
   private final GroupProbes probes;
-  private final Post post;
+  private final PeerCalls calls;
   private final Clock clock;
   private final SortedMap<GroupName, Attempts> attempts = new TreeMap<>();
   private final SortedMap<GroupName, String> refusals = new TreeMap<>();
   private @Nullable Moment due;
 
-  public DrillTimer(ClusterView cluster, GroupProbes probes, Post post, Clock clock) {
+  public DrillTimer(ClusterView cluster, GroupProbes probes, PeerCalls calls, Clock clock) {
     this.cluster = cluster;
     this.probes = probes;
-    this.post = post;
+    this.calls = calls;
     this.clock = clock;
   }
 
@@ -122,10 +119,18 @@ public final class DrillTimer implements Component {
       long closes = opened.plus(window.length()).atZone(zone).toInstant().toEpochMilli();
       var schedule = new Drill.Schedule(opens, closes, window.maxAge().toMillis());
       Drill drill = Drill.asked(settings.fault(), Drill.Scope.ALL, schedule);
-      one.question = probes.ticket();
-      one.due = now.plus(LONGEST_ANSWER);
-      post.to(leader, new Message.Ask(one.question, request(one.id, group, drill)), now);
+      ask(leader, group, one, drill, now);
     }
+  }
+
+  private void ask(NodeId leader, GroupName group, Attempts one, Drill drill, Moment now) {
+    if (one.question != null) {
+      one.question.cancel();
+    }
+    one.due = now.plus(LONGEST_ANSWER);
+    var request = PeerRequest.of(request(one.id, group, drill), ChangeAnswer.class);
+    one.question =
+        calls.askOnce(leader, request, now, (answer, at) -> take(group, one, answer, at));
   }
 
   /** Positive, and exact in JavaScript. */
@@ -133,7 +138,7 @@ public final class DrillTimer implements Component {
     return (probes.ticket() >>> 12) + 1;
   }
 
-  private static String request(long id, GroupName group, Drill drill) {
+  private static Request request(long id, GroupName group, Drill drill) {
     ChangeRequest change =
         new ChangeRequest(
             ChangeRequest.Intent.COMMIT,
@@ -148,39 +153,24 @@ public final class DrillTimer implements Component {
             Operation.ofDrill(group, null, drill),
             RolloutOptions.DEFAULT,
             ChangeRequest.ANY);
-    return ApiJson.write(
-        Request.of(Command.DEFINITION_CHANGE)
-            .with(DefinitionJson.write(ChangeRequest.class, change), LONGEST_ANSWER)
-            .by("drill_window"));
+    return Request.of(Command.DEFINITION_CHANGE)
+        .with(DefinitionJson.write(ChangeRequest.class, change), LONGEST_ANSWER)
+        .by("drill_window");
   }
 
-  /** Returns whether it answers one of these requests. */
-  public boolean answered(Message.Answer answer, Moment now) {
-    for (Map.Entry<GroupName, Attempts> entry : attempts.entrySet()) {
-      if (entry.getValue().question == answer.id()) {
-        take(entry.getKey(), entry.getValue(), answer.response(), now);
-        return true;
-      }
+  private void take(GroupName group, Attempts one, PeerAnswer<ChangeAnswer> result, Moment now) {
+    if (result.outcome() == PeerAnswer.Outcome.TIMED_OUT || !one.equals(attempts.get(group))) {
+      return;
     }
-    return false;
-  }
-
-  private void take(GroupName group, Attempts one, String line, Moment now) {
-    String why;
-    try {
-      Response response = ApiJson.response(line);
-      why = response.message();
-      if (response.refusal() == null) {
-        ChangeAnswer answer = DefinitionJson.read(ChangeAnswer.class, response.message());
-        if (answer.state() == ChangeAnswer.State.CHECKING) {
-          one.due = now;
-          return;
-        }
-        why = answer.errors().isEmpty() ? null : answer.errors().getFirst().text();
-      }
-    } catch (MalformedResponse e) {
-      why = "the leader's answer cannot be read: " + e.getMessage();
+    ChangeAnswer answer = result.value();
+    if (answer != null && answer.state() == ChangeAnswer.State.CHECKING) {
+      one.due = now;
+      return;
     }
+    String why =
+        answer == null
+            ? result.why()
+            : answer.errors().isEmpty() ? null : answer.errors().getFirst().text();
     one.done = why == null;
     if (why == null) {
       refusals.remove(group);
