@@ -1,6 +1,5 @@
 package dev.koi.node.admin;
 
-import dev.koi.core.message.Message.Answer;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Component;
 import dev.koi.node.status.Reply;
@@ -56,10 +55,5 @@ public interface RequestHandler extends Component {
   /** The line that another node answered, with what only this node can add. */
   default String complete(Request request, String answer, Moment now) {
     return answer;
-  }
-
-  /** Returns whether this answers a request that the handler itself sent to another node. */
-  default boolean answered(Answer answer, Moment now) {
-    return false;
   }
 }

@@ -316,9 +316,7 @@ public final class RequestRouter {
   public void answer(Answer answer, Moment now) {
     Passed question = passed.remove(answer.id());
     if (question == null) {
-      if (!components.any(c -> c instanceof RequestHandler h && h.answered(answer, now))) {
-        relay.answer(answer, now);
-      }
+      relay.answer(answer, now);
       return;
     }
     Request request = question.request();

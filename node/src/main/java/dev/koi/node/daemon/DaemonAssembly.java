@@ -370,7 +370,8 @@ final class DaemonAssembly {
             diary);
     authority = new AuthorityHandler(cluster, store::replica, ports, diary);
     certificates =
-        new CertificateAgent(cluster, ports, updates, runner::look, authority::storedVersion, post);
+        new CertificateAgent(
+            cluster, ports, updates, runner::look, authority::storedVersion, calls);
     HandoverSource source =
         new HandoverSource(
             self,

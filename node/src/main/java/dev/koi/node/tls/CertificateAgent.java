@@ -1,7 +1,6 @@
 package dev.koi.node.tls;
 
 import dev.koi.core.heard.Peer;
-import dev.koi.core.message.Message;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.problem.Finding;
@@ -12,8 +11,10 @@ import dev.koi.core.tls.CertifiedService;
 import dev.koi.core.tls.TlsReport;
 import dev.koi.core.tls.TlsServer;
 import dev.koi.core.tls.TlsState;
-import dev.koi.node.admin.RequestHandler;
-import dev.koi.node.base.Post;
+import dev.koi.node.base.Component;
+import dev.koi.node.base.PeerAnswer;
+import dev.koi.node.base.PeerCalls;
+import dev.koi.node.base.PeerRequest;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Path;
 import dev.koi.node.port.Certificates;
@@ -22,20 +23,13 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.node.runner.ServiceUpdates;
 import dev.koi.node.status.ClusterView;
-import dev.koi.node.status.Reply;
 import dev.koi.services.tls.TlsFolder;
-import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
-import dev.koi.wire.api.DefinitionJson;
-import dev.koi.wire.api.MalformedResponse;
-import dev.koi.wire.api.Request;
-import dev.koi.wire.api.Response;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -48,7 +42,7 @@ import org.jspecify.annotations.Nullable;
  * Keeps the certificates of this node's services, by the state that the leader answers its reports
  * with. A node without such a service sends nothing.
  */
-public final class CertificateAgent implements RequestHandler {
+public final class CertificateAgent implements Component {
 
   /** How long a new service waits for the leader's word. */
   private static final Duration LEADER_WAIT = Duration.ofSeconds(2);
@@ -70,7 +64,7 @@ public final class CertificateAgent implements RequestHandler {
   private final ServiceUpdates runner;
   private final BiConsumer<Event.Look, Moment> runnerInput;
   private final LongSupplier storedVersion;
-  private final Post post;
+  private final PeerCalls calls;
   private final Entropy entropy;
 
   private final SortedMap<GroupName, List<ServiceSpec>> groups = new TreeMap<>();
@@ -95,7 +89,7 @@ public final class CertificateAgent implements RequestHandler {
   private List<TlsServer> reported = List.of();
   private long reportedVersion;
   private @Nullable NodeId reportedTo;
-  private @Nullable Long question;
+  private PeerCalls.@Nullable Call<?> question;
   private Moment sampled;
   private Moment due;
 
@@ -114,27 +108,17 @@ public final class CertificateAgent implements RequestHandler {
       ServiceUpdates runner,
       BiConsumer<Event.Look, Moment> runnerInput,
       LongSupplier storedVersion,
-      Post post) {
+      PeerCalls calls) {
     this.cluster = cluster;
     this.port = ports.files().certificates();
     this.runner = runner;
     this.runnerInput = runnerInput;
     this.storedVersion = storedVersion;
-    this.post = post;
+    this.calls = calls;
     this.entropy = ports.entropy();
     this.sampled = cluster.self().began();
     this.due = sampled;
     this.firstReport = sampled;
-  }
-
-  @Override
-  public Set<Command> commands() {
-    return Set.of();
-  }
-
-  @Override
-  public void handle(Request request, Moment deadline, Moment now, Reply reply) {
-    throw new IllegalStateException("it only sends requests");
   }
 
   /** The runner learns of a new service only once its files are written. */
@@ -280,13 +264,13 @@ public final class CertificateAgent implements RequestHandler {
             reported,
             peers(now),
             leaderVersion >= 0 && leaderVersion < reportedVersion ? kept.state() : null);
-    Request request =
-        Request.of(Command.TLS_REPORT)
-            .with(DefinitionJson.write(TlsReport.class, report), Duration.ZERO);
-    long id = entropy.draw();
-    question = id;
+    if (question != null) {
+      question.cancel();
+    }
     due = now.plus(RESEND);
-    post.to(leader, new Message.Ask(id, ApiJson.write(request)), now);
+    var request =
+        PeerRequest.of(Command.TLS_REPORT, TlsReport.class, report, TlsReport.Answer.class);
+    question = calls.askOnce(leader, request, now, this::answered);
   }
 
   private List<String> peers(Moment now) {
@@ -308,23 +292,16 @@ public final class CertificateAgent implements RequestHandler {
     return GroupName.isLegal(group) && peer.group(new GroupName(group)) != null;
   }
 
-  @Override
-  public boolean answered(Message.Answer answer, Moment now) {
-    if (question == null || question != answer.id()) {
-      return false;
+  private void answered(PeerAnswer<TlsReport.Answer> answer, Moment now) {
+    if (answer.outcome() == PeerAnswer.Outcome.TIMED_OUT) {
+      return; // the next leader gets a report
     }
     question = null;
     due = now.plus(WHILE_SETTLED);
-    try {
-      Response response = ApiJson.response(answer.response());
-      refusal = response.refusal() == null ? null : response.message();
-      if (response.refusal() == null) {
-        take(DefinitionJson.read(TlsReport.Answer.class, response.message()), now);
-      }
-    } catch (MalformedResponse e) {
-      refusal = "the leader's answer cannot be read: " + e.getMessage();
+    refusal = answer.value() == null ? answer.why() : null;
+    if (answer.value() != null) {
+      take(answer.value(), now);
     }
-    return true;
   }
 
   private void take(TlsReport.Answer answer, Moment now) {
