@@ -172,8 +172,7 @@ final class Life implements SimProcess.Parent, Daemon {
     scene.tally().events++;
     boolean job =
         event instanceof Event.Copied
-            || event instanceof Event.Probed
-            || event instanceof Event.Assessed
+            || event instanceof Event.JobEnded
             || event instanceof Event.FileSaved
             || event instanceof Event.Certified;
     scene.trace().fold(node.index(), job ? "JobEnded" : event.getClass().getSimpleName(), detail(event));
@@ -274,12 +273,12 @@ final class Life implements SimProcess.Parent, Daemon {
           Event.PackageRead _,
           Event.FileSaved _,
           Event.FromSockets _,
-          Event.Assessed _,
+          
           Event.Certified _,
           Event.Successor _,
           Event.Stop _ ->
           scene.trace().say(node.name(), () -> "<- " + event);
-      case Event.Probed p -> scene.trace().say(node.name(), () -> "<- " + p);
+      case Event.JobEnded j -> scene.trace().say(node.name(), () -> "<- " + j);
       case Event.Copied c ->
           scene.trace().say(node.name(), () -> "<- definition copy, ticket " + c.ticket());
       case Event.Reread r ->
@@ -313,8 +312,7 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.Reread r -> r.ticket();
       case Event.Copied c -> c.ticket();
       case Event.FromSockets _ -> 0;
-      case Event.Probed p -> p.ticket();
-      case Event.Assessed a -> a.ticket();
+      case Event.JobEnded j -> j.ticket();
       case Event.Certified c -> c.ticket();
       case Event.PackageRead r -> r.ticket();
       case Event.FileSaved f -> f.ticket();

@@ -3,8 +3,8 @@ package dev.koi.sim;
 import dev.koi.core.drill.ProbeCall;
 import dev.koi.core.impact.Impact;
 import dev.koi.core.service.Probing;
-import dev.koi.node.port.Event;
 import dev.koi.node.port.ImpactCall;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.Prober;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,14 +89,14 @@ final class SimProbes {
   Prober door(SimNode node, Life daemon) {
     return new Prober() {
       @Override
-      public void run(long ticket, ProbeCall call) {
+      public void run(Job<ProbeCall.Result> job, ProbeCall call) {
+        long ticket = job.ticket();
         running.add(ticket);
         Consumer<ProbeCall.Result> end =
             result -> {
               if (running.remove(ticket) && node.runs(daemon)) {
                 daemon.deliver(
-                    new Event.Probed(
-                        ticket,
+                    job.ended(
                         call.services().isEmpty()
                             ? result
                             : result.of(call.services().getLast().name())));
@@ -106,7 +106,7 @@ final class SimProbes {
       }
 
       @Override
-      public void assess(long ticket, ImpactCall call) {
+      public void assess(Job<List<Impact>> job, ImpactCall call) {
         asked.add(node.name() + " " + call.question().occasion().word());
         List<Impact> impacts =
             call.onMaster() && refusing.contains(node.name())
@@ -116,7 +116,7 @@ final class SimProbes {
             LOOK,
             () -> {
               if (node.runs(daemon) && !unanswering.contains(node.name())) {
-                daemon.deliver(new Event.Assessed(ticket, impacts));
+                daemon.deliver(job.ended(impacts));
               }
             });
       }

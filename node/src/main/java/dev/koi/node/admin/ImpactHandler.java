@@ -6,8 +6,7 @@ import dev.koi.core.impact.Impact;
 import dev.koi.core.impact.ImpactQuestion;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.time.Moment;
-import dev.koi.node.port.Entropy;
-import dev.koi.node.port.Event;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.port.ImpactCall;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Prober;
@@ -19,13 +18,10 @@ import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DefinitionJson;
 import dev.koi.wire.api.ImpactAnswer;
 import dev.koi.wire.api.MalformedResponse;
-import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Has this node's services answer the leader's questions. It changes nothing. */
@@ -37,13 +33,12 @@ public final class ImpactHandler implements RequestHandler {
   private final ClusterView cluster;
   private final @Nullable Prober prober;
   private final ServiceUpdates services;
-  private final Entropy entropy;
-  private final Map<Long, Reply> running = new TreeMap<>();
+  private final JobReplies running;
 
-  public ImpactHandler(ClusterView cluster, Ports ports, ServiceUpdates services) {
+  public ImpactHandler(ClusterView cluster, Ports ports, ServiceUpdates services, Jobs jobs) {
     this.cluster = cluster;
     this.prober = ports.files().prober();
-    this.entropy = ports.entropy();
+    this.running = new JobReplies(jobs, MAX_AT_ONCE, "too many questions at once");
     this.services = services;
   }
 
@@ -73,27 +68,16 @@ public final class ImpactHandler implements RequestHandler {
         || cluster.agreed().maintenance(group)
         || cluster.agreed().maintenance(group, cluster.self().id())) {
       reply.with(answer(List.of(Impact.of(question, null, Impact.Kind.UNKNOWN, ""))));
-    } else if (running.size() >= MAX_AT_ONCE) {
-      reply.with(Response.refused(Refusal.OVERLOADED, "too many questions at once"));
     } else {
       List<Leftover> declared = NestedMounts.declared(cluster.self().configuration(), group);
-      long ticket = entropy.draw();
-      running.put(ticket, reply);
-      prober.assess(ticket, new ImpactCall(question, all, services.isMaster(group), declared));
-    }
-  }
-
-  public void assessed(Event.Assessed event) {
-    Reply reply = running.remove(event.ticket());
-    if (reply != null) {
-      reply.with(answer(event.impacts()));
+      var call = new ImpactCall(question, all, services.isMaster(group), declared);
+      running.answer(reply, job -> prober.assess(job, call), ImpactHandler::answer);
     }
   }
 
   @Override
   public void close() {
-    running.values().forEach(reply -> reply.with(Outcomes.stopping()));
-    running.clear();
+    running.close(Outcomes.stopping());
   }
 
   private static Response answer(List<Impact> impacts) {

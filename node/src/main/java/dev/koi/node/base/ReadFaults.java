@@ -42,13 +42,18 @@ public final class ReadFaults implements Component {
     try {
       return work.get();
     } catch (RuntimeException | AssertionError | StackOverflowError e) {
-      // Every reader sees this sentence, and the exception's message may quote a secret.
-      String text = what + " failed because of a defect in koi (" + e.getClass().getName() + ")";
-      if (logged.putIfAbsent(text, clock.now()) == null) {
-        journal.fault(text, e);
-      }
-      return otherwise.apply(text);
+      return otherwise.apply(report(what, e));
     }
+  }
+
+  /** Logs a fault and raises its notice. Returns a sentence about it. */
+  String report(String what, Throwable fault) {
+    // Every reader sees this sentence, and the exception's message may quote a secret.
+    String text = what + " failed because of a defect in koi (" + fault.getClass().getName() + ")";
+    if (logged.putIfAbsent(text, clock.now()) == null) {
+      journal.fault(text, fault);
+    }
+    return text;
   }
 
   /** The same for work without a result. */

@@ -40,6 +40,7 @@ import dev.koi.node.admin.StatusHandler;
 import dev.koi.node.admin.TimerRunsHandler;
 import dev.koi.node.admin.UpgradeHandler;
 import dev.koi.node.base.Component;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.base.PeerCalls;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.ReadFaults;
@@ -127,6 +128,7 @@ final class DaemonAssembly {
   final Links links;
   final Post post;
   final PeerCalls calls;
+  final Jobs jobs;
   final Chronicle chronicle;
   final Diary diary;
   final HistorySync history;
@@ -169,10 +171,8 @@ final class DaemonAssembly {
   final Reloading reloading;
   final ConfigurationUpdates configuration;
   final PrepareAgent prepareAgent;
-  final ImpactHandler impacts;
+
   final PrepareRequests prepareRequests;
-  final DrillAgent drills;
-  final ProbeMonitor probes;
 
   final DefinitionAgent definitionAgent;
   final DefinitionHandler definitions;
@@ -198,6 +198,8 @@ final class DaemonAssembly {
     links = new Links(linkSettings, settings.keys(), ports.entropy());
     post = new Post(self.id(), links, ports.datagrams());
     calls = new PeerCalls(post::to, ports.entropy());
+    ReadFaults readFaults = new ReadFaults(ports.journal(), ports.clock());
+    jobs = new Jobs(ports.entropy(), readFaults);
 
     chronicle = new Chronicle(self.teller(), ports.clock());
     HandoverState.Counters counted = self.counted();
@@ -282,7 +284,7 @@ final class DaemonAssembly {
 
     ClusterView cluster = new LiveClusterView(self, state, fences, store, links, ports.files());
     ServiceUpdates updates = new ServiceUpdates(runner);
-    GroupProbes groupProbes = new GroupProbes(cluster, ports, updates, post);
+    GroupProbes groupProbes = new GroupProbes(cluster, ports, updates, post, jobs);
     prepareAgent = new PrepareAgent(cluster, groupProbes, post, diary);
     prepareRequests =
         new PrepareRequests(cluster, controller, groupProbes, prepareAgent, post, diary);
@@ -299,7 +301,7 @@ final class DaemonAssembly {
             post,
             watchmen);
     connectivity = new Connectivity(self, links, state);
-    ReadFaults readFaults = new ReadFaults(ports.journal(), ports.clock());
+
     health =
         new HealthMonitor(
             cluster, faults, readFaults, store, diary, connectivity::isUnsteady, reporting::health);
@@ -348,13 +350,12 @@ final class DaemonAssembly {
     keys = new KeyUpdateHandler(self, ports, links, diary, reloading::hasReadingUnderWay);
     backups = new BackupHandler(self, store::replica, ports);
 
-    drills = new DrillAgent(cluster, groupProbes, post, delays, diary);
-    probes = new ProbeMonitor(cluster, groupProbes);
+    DrillAgent drills = new DrillAgent(cluster, groupProbes, post, delays, diary);
 
     definitionAgent =
         new DefinitionAgent(
             cluster, ports, updates, drills, reloading::order, reporting::sequence, diary);
-    impacts = new ImpactHandler(cluster, ports, updates);
+
     ImpactSurvey survey = new ImpactSurvey(cluster, calls);
     definitions =
         new DefinitionHandler(
@@ -427,7 +428,7 @@ final class DaemonAssembly {
     components.register(
         new ExplainHandler(
             cluster, ports.clock(), failovers, health, status, survey, definitions::isRollingOut));
-    components.register(impacts);
+    components.register(new ImpactHandler(cluster, ports, updates, jobs));
     components.register(new EventsHandler(new EventList(cluster, chronicle)));
     OrderHandler orders = new OrderHandler(cluster, state, controller, diary);
     components.register(orders);
@@ -454,7 +455,7 @@ final class DaemonAssembly {
               cluster, faults, links, post, ports.clock(), examiner, delays, updates));
       components.register(new AlertTestHandler(self, examiner));
     }
-    components.register(probes);
+    components.register(new ProbeMonitor(cluster, groupProbes));
     components.register(new DrillTimer(cluster, groupProbes, calls, ports.clock()));
   }
 

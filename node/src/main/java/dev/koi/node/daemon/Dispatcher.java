@@ -84,12 +84,7 @@ final class Dispatcher {
       case Event.Reload r -> node.reloading.signalled(r.why());
       case Event.Reread r -> node.configuration.reread(r, now);
       case Event.Copied c -> node.definitionAgent.copied(c, now);
-      case Event.Probed p -> {
-        node.drills.probed(p, now);
-        node.probes.probed(p, now);
-        node.prepareAgent.probed(p, now);
-      }
-      case Event.Assessed a -> node.impacts.assessed(a);
+      case Event.JobEnded e -> node.jobs.ended(e, now);
       case Event.FromSockets s -> {
         node.connections.reported(s.result(), now);
         due = false;

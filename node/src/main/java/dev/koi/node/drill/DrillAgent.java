@@ -16,7 +16,6 @@ import dev.koi.node.base.Component;
 import dev.koi.node.base.Post;
 import dev.koi.node.events.DelayRecorder;
 import dev.koi.node.events.Diary;
-import dev.koi.node.port.Event;
 import dev.koi.node.probe.GroupProbes;
 import dev.koi.node.status.ClusterView;
 import java.time.Duration;
@@ -159,10 +158,6 @@ public final class DrillAgent implements Component {
     return fault == DrillFault.FENCE && fence != null
         ? time.plus(fence.timeout()).plus(fence.delay().multipliedBy(2))
         : time;
-  }
-
-  public void probed(Event.Probed event, Moment now) {
-    parts().forEach(each -> each.probed(event, now));
   }
 
   @Override

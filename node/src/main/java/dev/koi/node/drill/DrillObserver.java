@@ -9,7 +9,6 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.service.PoolerLink;
 import dev.koi.core.service.Probing;
 import dev.koi.core.time.Moment;
-import dev.koi.node.port.Event;
 import dev.koi.node.probe.GroupProbes;
 import java.time.Duration;
 import java.util.Comparator;
@@ -66,10 +65,10 @@ final class DrillObserver {
               if (isDue(each, now)) {
                 long ticket = probes.ticket();
                 each.begin(ticket, now);
-                probes.run(
-                    ticket,
+                var call =
                     new ProbeCall(
-                        group, database, Step.POOLER, place.address(), name, place.port(), ""));
+                        group, database, Step.POOLER, place.address(), name, place.port(), "");
+                run(each, ticket, call);
               }
             });
   }
@@ -90,16 +89,11 @@ final class DrillObserver {
     if (address == null) {
       series.ended(ticket, ProbeCall.Result.failed("the master's address is not known"), now);
     } else {
-      probes.run(
+      String owner = probes.addressOwner(group);
+      run(
+          series,
           ticket,
-          new ProbeCall(
-              group,
-              probes.usable(group),
-              Step.USE,
-              address,
-              name,
-              number,
-              probes.addressOwner(group)));
+          new ProbeCall(group, probes.usable(group), Step.USE, address, name, number, owner));
     }
   }
 
@@ -112,9 +106,8 @@ final class DrillObserver {
             .orElse(null);
   }
 
-  void probed(Event.Probed event, Moment now) {
-    allSeries()
-        .forEach(each -> each.ended(event.ticket(), event.result(), now).forEach(probes::cancel));
+  private void run(ProbeSeries one, long ticket, ProbeCall call) {
+    probes.run(ticket, call, (result, at) -> one.ended(ticket, result, at).forEach(probes::cancel));
   }
 
   Duration patience() {

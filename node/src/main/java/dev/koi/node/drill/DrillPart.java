@@ -11,7 +11,6 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.service.DrillFault;
 import dev.koi.core.time.Moment;
-import dev.koi.node.port.Event;
 import dev.koi.node.probe.GroupProbes;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -191,9 +190,7 @@ final class DrillPart {
     } else if (address == null) {
       fail(drillStep(step), self + " knows no address of " + leg().to());
     } else {
-      ticket = probes.ticket();
-      probes.run(
-          ticket,
+      ProbeCall call =
           new ProbeCall(
               group,
               services,
@@ -201,7 +198,8 @@ final class DrillPart {
               address,
               counts ? seriesName() : series(step),
               counts ? Objects.requireNonNull(measure).writes() : 0,
-              reaches ? leg().to().text() : step.asksConsent() ? fault().word() : ""));
+              reaches ? leg().to().text() : step.asksConsent() ? fault().word() : "");
+      ticket = probes.run(call, this::probed);
     }
   }
 
@@ -228,15 +226,8 @@ final class DrillPart {
     };
   }
 
-  void probed(Event.Probed event, Moment now) {
-    if (observer != null) {
-      observer.probed(event, now);
-    }
-    if (ticket == null || ticket != event.ticket()) {
-      return;
-    }
+  private void probed(ProbeCall.Result result, Moment now) {
     ticket = null;
-    ProbeCall.Result result = event.result();
     if (drill.stage() == Drill.Stage.NEXT) {
       noteWork(result.awaited(), now); // A refusal counts in the next stage, which knows the fault.
       return;

@@ -58,6 +58,10 @@ record ServiceImpacts(ImpactCall call, @Nullable Path guard, ExecutorService thr
         .toList();
   }
 
+  List<Impact> failed(String why) {
+    return List.of(Impact.of(call.question(), null, Impact.Kind.UNANSWERED, why));
+  }
+
   private List<Impact> ask(ProbeCall.Service service) {
     List<Impact> impacts = new ArrayList<>();
     try {
@@ -73,9 +77,6 @@ record ServiceImpacts(ImpactCall call, @Nullable Path guard, ExecutorService thr
       }
     } catch (IOException e) {
       impacts.add(impact(service, Impact.Kind.UNANSWERED, Words.of(e)));
-    } catch (RuntimeException e) { // the caller waits for an answer to each ticket
-      impacts.add(
-          impact(service, Impact.Kind.UNANSWERED, "internal error, please report it: " + e));
     }
     return impacts;
   }

@@ -1,6 +1,7 @@
 package dev.koi.node.install;
 
 import dev.koi.core.drill.ProbeCall;
+import dev.koi.core.impact.Impact;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.service.Probing;
@@ -9,6 +10,7 @@ import dev.koi.core.service.ServiceType;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.ImpactCall;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.Prober;
 import dev.koi.node.real.BackgroundThreads;
 import dev.koi.node.real.ImmediateExit;
@@ -20,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
@@ -67,23 +70,22 @@ public final class ServiceProber implements Prober, AutoCloseable {
   }
 
   @Override
-  public void run(long ticket, ProbeCall call) {
-    FutureTask<?> task =
-        new FutureTask<>(
-            () -> {
-              ProbeCall.Result result = perform(call);
-              running.remove(ticket);
-              inbox.accept(new Event.Probed(ticket, result));
-              return result;
-            });
-    running.put(ticket, task);
+  public void run(Job<ProbeCall.Result> job, ProbeCall call) {
+    Runnable work =
+        () -> {
+          Event ended = job.run(() -> perform(call), ProbeCall.Result::failed);
+          running.remove(job.ticket());
+          inbox.accept(ended);
+        };
+    FutureTask<?> task = new FutureTask<>(work, job);
+    running.put(job.ticket(), task);
     threads.execute(task);
   }
 
   @Override
-  public void assess(long ticket, ImpactCall call) {
+  public void assess(Job<List<Impact>> job, ImpactCall call) {
     ServiceImpacts impacts = new ServiceImpacts(call, guard, threads);
-    threads.execute(() -> inbox.accept(new Event.Assessed(ticket, impacts.ask())));
+    threads.execute(() -> inbox.accept(job.run(impacts::ask, impacts::failed)));
   }
 
   @Override
@@ -148,8 +150,6 @@ public final class ServiceProber implements Prober, AutoCloseable {
         one = perform(call, service);
       } catch (IOException e) {
         one = ProbeCall.Result.failed(Words.of(e));
-      } catch (RuntimeException e) { // the caller waits for an answer to each ticket
-        one = ProbeCall.Result.failed("internal error, please report it: " + e);
       }
       all =
           new ProbeCall.Result(

@@ -11,7 +11,6 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Post;
 import dev.koi.node.events.Diary;
-import dev.koi.node.port.Event;
 import dev.koi.node.probe.GroupProbes;
 import dev.koi.node.status.ClusterView;
 import java.time.Duration;
@@ -159,23 +158,12 @@ public final class PrepareAgent {
     String address = Objects.requireNonNullElse(probes.addressOf(job.master, now), "");
     String master = cluster.nameOf(job.master).text();
     job.due = null;
-    job.ticket = probes.ticket();
-    probes.run(
-        job.ticket, new ProbeCall(group, services, step, address, "", job.epoch.number(), master));
-  }
-
-  public void probed(Event.Probed event, Moment now) {
-    resumes.probed(event.ticket(), answer(event.result()), now);
-    jobs.forEach(
-        (group, job) -> {
-          if (job.ticket != null && job.ticket == event.ticket()) {
-            job.ticket = null;
-            ended(group, job, event.result(), now);
-          }
-        });
+    var call = new ProbeCall(group, services, step, address, "", job.epoch.number(), master);
+    job.ticket = probes.run(call, (result, at) -> ended(group, job, result, at));
   }
 
   private void ended(GroupName group, Job job, ProbeCall.Result result, Moment now) {
+    job.ticket = null;
     if (job.undoing != null) {
       job.undoing.removeLast();
       if (result.failure() != null) {
@@ -191,7 +179,7 @@ public final class PrepareAgent {
     reply(group, job, now);
   }
 
-  private static PrepareAnswer answer(ProbeCall.Result result) {
+  static PrepareAnswer answer(ProbeCall.Result result) {
     if (result.failure() != null) {
       return new PrepareAnswer(PrepareAnswer.State.FAILED, result.failure());
     }

@@ -92,33 +92,23 @@ final class ResumeCalls {
             probes.preparing(group).stream().filter(s -> s.name().equals(call.service)).toList();
         String master = cluster.self().settings().name().text();
         long epoch = round.epoch().number();
-        call.ticket = probes.ticket();
-        probes.run(
-            call.ticket,
-            new ProbeCall(group, service, ProbeCall.Step.RESUME, "127.0.0.1", "", epoch, master));
+        var resume =
+            new ProbeCall(group, service, ProbeCall.Step.RESUME, "127.0.0.1", "", epoch, master);
+        call.ticket = probes.run(resume, (result, at) -> ended(group, round, call, result, at));
       }
     }
   }
 
-  void probed(long ticket, PrepareAnswer answer, Moment now) {
-    rounds.forEach(
-        (group, round) -> {
-          for (Call call : List.copyOf(round.calls())) {
-            if (call.ticket != null && call.ticket == ticket) {
-              call.ticket = null;
-              if (answer.state() == PrepareAnswer.State.READY) {
-                round.calls().remove(call);
-              } else {
-                retry(group, call, answer.text(), now);
-              }
-            }
-          }
-        });
-  }
-
-  private void retry(GroupName group, Call call, String cause, Moment now) {
+  private void ended(GroupName group, Round round, Call call, ProbeCall.Result result, Moment now) {
+    call.ticket = null;
+    PrepareAnswer answer = PrepareAgent.answer(result);
+    if (answer.state() == PrepareAnswer.State.READY) {
+      round.calls().remove(call);
+      return;
+    }
     if (call.failures++ == 0) {
-      diary.warn("Cannot resume all clients of " + group + " yet, and keeps trying: " + cause);
+      diary.warn(
+          "Cannot resume all clients of " + group + " yet, and keeps trying: " + answer.text());
     }
     call.due = now.plus(Duration.ofSeconds(Math.min(call.failures, MAX_RETRY_SECONDS)));
   }

@@ -1,7 +1,5 @@
 package dev.koi.node.port;
 
-import dev.koi.core.drill.ProbeCall;
-import dev.koi.core.impact.Impact;
 import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.GroupName;
@@ -205,11 +203,12 @@ public sealed interface Event {
   /** What came of the orders to {@link Sockets}. */
   record FromSockets(Sockets.Result result) implements Event {}
 
-  /** What came of a call of the {@link Prober}. */
-  record Probed(long ticket, ProbeCall.Result result) implements Event {}
-
-  /** What came of {@link Prober#assess}. */
-  record Assessed(long ticket, List<Impact> impacts) implements Event {}
+  /**
+   * A {@link Job} has a result.
+   *
+   * @param fault the unexpected exception for which the result stands; null if there was none
+   */
+  record JobEnded(long ticket, Object result, @Nullable Throwable fault) implements Event {}
 
   /** The successor of {@link Handovers#start} is ready, or else {@code failure} says why not. */
   record Successor(long ticket, @Nullable String failure) implements Event {}

@@ -1,15 +1,16 @@
 package dev.koi.node.port;
 
 import dev.koi.core.drill.ProbeCall;
+import dev.koi.core.impact.Impact;
+import java.util.List;
 
 /** Runs probes and restore drills off the event loop, side by side. */
 public interface Prober {
 
-  /** One {@link Event.Probed} of this ticket follows, unless it is cancelled. */
-  void run(long ticket, ProbeCall call);
+  /** The job ends once, unless it is cancelled. */
+  void run(Job<ProbeCall.Result> job, ProbeCall call);
 
-  /** One {@link Event.Assessed} of this ticket follows. */
-  void assess(long ticket, ImpactCall call);
+  void assess(Job<List<Impact>> job, ImpactCall call);
 
   /** Ends the call's processes, and removes a copy that it has begun to restore. */
   void cancel(long ticket);

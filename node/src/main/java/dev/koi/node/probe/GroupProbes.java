@@ -12,6 +12,7 @@ import dev.koi.core.service.PoolerLink;
 import dev.koi.core.service.Probing;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.base.Post;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Ports;
@@ -22,6 +23,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -33,8 +35,11 @@ public final class GroupProbes {
   private final ServiceUpdates services;
   private final Post post;
   private final Entropy entropy;
+  private final Jobs jobs;
 
-  public GroupProbes(ClusterView cluster, Ports ports, ServiceUpdates services, Post post) {
+  public GroupProbes(
+      ClusterView cluster, Ports ports, ServiceUpdates services, Post post, Jobs jobs) {
+    this.jobs = jobs;
     this.cluster = cluster;
     this.prober = ports.files().prober();
     this.services = services;
@@ -160,11 +165,17 @@ public final class GroupProbes {
     return entropy.draw();
   }
 
-  public void run(long ticket, ProbeCall call) {
-    Objects.requireNonNull(prober).run(ticket, call);
+  /** Returns the ticket with which the call can be cancelled. */
+  public long run(ProbeCall call, BiConsumer<ProbeCall.Result, Moment> then) {
+    return run(ticket(), call, then);
+  }
+
+  public long run(long ticket, ProbeCall call, BiConsumer<ProbeCall.Result, Moment> then) {
+    return jobs.run(ticket, job -> Objects.requireNonNull(prober).run(job, call), then);
   }
 
   public void cancel(long ticket) {
+    jobs.cancel(ticket);
     Objects.requireNonNull(prober).cancel(ticket);
   }
 

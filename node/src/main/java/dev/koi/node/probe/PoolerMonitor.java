@@ -13,7 +13,6 @@ import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.service.PoolerLink;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.time.Moment;
-import dev.koi.node.port.Event;
 import dev.koi.node.status.ClusterView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -50,6 +49,11 @@ final class PoolerMonitor {
       reachable = now;
       this.interval = interval;
       watch = new ProbeWatch(now.plus(interval));
+    }
+
+    void used(ProbeCall.Result result, Moment now) {
+      ticket = null;
+      watch.ended(result.failure(), interval, now);
     }
   }
 
@@ -131,19 +135,8 @@ final class PoolerMonitor {
     String address = probes.addressOf(node.id(), now);
     if (address != null) {
       String series = cluster.self().settings().name().text();
-      one.ticket = probes.ticket();
-      probes.run(
-          one.ticket,
-          new ProbeCall(group, List.of(service), ProbeCall.Step.USE, address, series, 1, ""));
-    }
-  }
-
-  void probed(Event.Probed event, Moment now) {
-    for (Watched one : poolers.values()) {
-      if (one.ticket != null && one.ticket == event.ticket()) {
-        one.ticket = null;
-        one.watch.ended(event.result().failure(), one.interval, now);
-      }
+      var call = new ProbeCall(group, List.of(service), ProbeCall.Step.USE, address, series, 1, "");
+      one.ticket = probes.run(call, one::used);
     }
   }
 

@@ -16,7 +16,6 @@ import dev.koi.core.rollout.DrillAdmission;
 import dev.koi.core.service.Probing;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Component;
-import dev.koi.node.port.Event;
 import dev.koi.node.status.ClusterView;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,6 +60,23 @@ public final class ProbeMonitor implements Component {
 
     Watched(Moment now) {
       watch = new ProbeWatch(now);
+    }
+
+    void used(ProbeCall.Result result, Moment now) {
+      use = null;
+      unprobed = result.unprobed();
+      lacksProbe = !result.probed() && unprobed == null;
+      if (watch.failure() == null) {
+        service = result.failed();
+      }
+      watch.ended(result.failure(), interval, now);
+    }
+
+    void setUp(ProbeCall.Result result, Moment now) {
+      setup = null;
+      setupFailure = setupTried ? result.failure() : null;
+      setupTried = true;
+      setupDue = result.failure() == null ? null : now.plus(SETUP_RETRY);
     }
   }
 
@@ -166,8 +182,8 @@ public final class ProbeMonitor implements Component {
     String series = cluster.self().settings().name().text();
     boolean master = probes.isMaster(group);
     if (master && one.setup == null && one.setupDue != null && !now.isBefore(one.setupDue)) {
-      one.setup = probes.ticket();
-      probes.run(one.setup, ProbeCall.local(group, services, ProbeCall.Step.SETUP, series, ""));
+      ProbeCall call = ProbeCall.local(group, services, ProbeCall.Step.SETUP, series, "");
+      one.setup = probes.run(call, one::setUp);
     }
     boolean observes = !state.isHeldBy(cluster.self().id()) || (master && one.moves);
     String address =
@@ -175,32 +191,11 @@ public final class ProbeMonitor implements Component {
             ? probes.address(group, now)
             : null;
     if (address != null) {
-      one.use = probes.ticket();
-      probes.run(
-          one.use,
-          new ProbeCall(
-              group, services, ProbeCall.Step.USE, address, series, 1, probes.addressOwner(group)));
-    }
-  }
-
-  public void probed(Event.Probed event, Moment now) {
-    poolers.probed(event, now);
-    ProbeCall.Result result = event.result();
-    for (Watched one : groups.values()) {
-      if (one.use != null && one.use == event.ticket()) {
-        one.use = null;
-        one.unprobed = result.unprobed();
-        one.lacksProbe = !result.probed() && one.unprobed == null;
-        if (one.watch.failure() == null) {
-          one.service = result.failed();
-        }
-        one.watch.ended(result.failure(), one.interval, now);
-      } else if (one.setup != null && one.setup == event.ticket()) {
-        one.setup = null;
-        one.setupFailure = one.setupTried ? result.failure() : null;
-        one.setupTried = true;
-        one.setupDue = result.failure() == null ? null : now.plus(SETUP_RETRY);
-      }
+      String owner = probes.addressOwner(group);
+      one.use =
+          probes.run(
+              new ProbeCall(group, services, ProbeCall.Step.USE, address, series, 1, owner),
+              one::used);
     }
   }
 

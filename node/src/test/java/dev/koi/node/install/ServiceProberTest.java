@@ -12,6 +12,7 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.ImpactCall;
+import dev.koi.node.port.Job;
 import dev.koi.services.ServiceConf;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -48,8 +49,8 @@ class ServiceProberTest {
 
   private ProbeCall.Result run(ProbeCall call) throws InterruptedException {
     try (ServiceProber prober = new ServiceProber(() -> new NodeName("a"), folder, events::add)) {
-      prober.run(1, call);
-      return ((Event.Probed) events.take()).result();
+      prober.run(new Job<>(1), call);
+      return (ProbeCall.Result) ((Event.JobEnded) events.take()).result();
     }
   }
 
@@ -180,8 +181,10 @@ class ServiceProberTest {
     var question = new ImpactQuestion(new NodeName("a"), GroupName.DEFAULT, Occasion.MOVE);
     try (ServiceProber prober = new ServiceProber(question::node, folder, events::add)) {
       prober.assess(
-          1, new ImpactCall(question, call(ProbeCall.Step.USE, conf).services(), true, List.of()));
-      return ((Event.Assessed) events.take()).impacts().stream().map(Impact::words).toList();
+          new Job<>(1),
+          new ImpactCall(question, call(ProbeCall.Step.USE, conf).services(), true, List.of()));
+      List<?> found = (List<?>) ((Event.JobEnded) events.take()).result();
+      return found.stream().map(each -> ((Impact) each).words()).toList();
     }
   }
 

@@ -1,0 +1,32 @@
+package dev.koi.node.port;
+
+import java.util.Objects;
+import java.util.concurrent.Callable;
+import java.util.function.Function;
+
+/**
+ * Work that a port does outside the event loop. The port ends it by posting one of its events.
+ *
+ * @param <R> the type of its result
+ */
+public record Job<R>(long ticket) {
+
+  /** The event for this result. */
+  public Event.JobEnded ended(R result) {
+    return new Event.JobEnded(ticket, Objects.requireNonNull(result), null);
+  }
+
+  /**
+   * Does the work in the calling thread, and returns the event for its result.
+   *
+   * @param failure makes the result after an unexpected exception, which the loop then logs
+   */
+  public Event.JobEnded run(Callable<R> work, Function<String, R> failure) {
+    try {
+      return ended(work.call());
+    } catch (Exception | AssertionError | StackOverflowError e) {
+      String text = "internal error, please report it: " + e.getClass().getName();
+      return new Event.JobEnded(ticket, Objects.requireNonNull(failure.apply(text)), e);
+    }
+  }
+}
