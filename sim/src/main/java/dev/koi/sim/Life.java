@@ -170,12 +170,7 @@ final class Life implements SimProcess.Parent, Daemon {
 
   private void handle(Program running, Event event, boolean more) {
     scene.tally().events++;
-    boolean job =
-        event instanceof Event.Copied
-            || event instanceof Event.JobEnded
-            || event instanceof Event.FileSaved
-            || event instanceof Event.Certified;
-    scene.trace().fold(node.index(), job ? "JobEnded" : event.getClass().getSimpleName(), detail(event));
+    scene.trace().fold(node.index(), event.getClass().getSimpleName(), detail(event));
     tell(event);
     if (event instanceof Event.Stop) {
       stopAskedAt = Math.min(stopAskedAt, scene.now());
@@ -271,16 +266,11 @@ final class Life implements SimProcess.Parent, Daemon {
           Event.Asked _,
           Event.Reload _,
           Event.PackageRead _,
-          Event.FileSaved _,
           Event.FromSockets _,
-          
-          Event.Certified _,
           Event.Successor _,
           Event.Stop _ ->
           scene.trace().say(node.name(), () -> "<- " + event);
       case Event.JobEnded j -> scene.trace().say(node.name(), () -> "<- " + j);
-      case Event.Copied c ->
-          scene.trace().say(node.name(), () -> "<- definition copy, ticket " + c.ticket());
       case Event.Reread r ->
           scene.trace().say(node.name(), () -> "<- configuration read, ticket " + r.ticket());
     }
@@ -310,12 +300,9 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.Left l -> l.ticket() * 2 + (l.anyone() ? 1 : 0);
       case Event.Reload r -> r.why().hashCode();
       case Event.Reread r -> r.ticket();
-      case Event.Copied c -> c.ticket();
       case Event.FromSockets _ -> 0;
       case Event.JobEnded j -> j.ticket();
-      case Event.Certified c -> c.ticket();
       case Event.PackageRead r -> r.ticket();
-      case Event.FileSaved f -> f.ticket();
       case Event.Successor s -> s.ticket();
       case Event.Stop s -> s.why().hashCode();
     };

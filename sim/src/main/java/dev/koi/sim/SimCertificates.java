@@ -6,7 +6,7 @@ import dev.koi.core.tls.Authority;
 import dev.koi.core.tls.CertifiedService;
 import dev.koi.core.tls.TlsState;
 import dev.koi.node.port.Certificates;
-import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.services.tls.TlsFolder;
 import java.util.List;
 import java.util.Map;
@@ -76,22 +76,22 @@ final class SimCertificates {
     return new Certificates() {
       @Override
       public void keep(
-          long ticket,
+          Job<Certificates.Result> job,
           @Nullable TlsState state,
           List<CertifiedService> services,
           List<String> addresses) {
-        submit(daemon, ticket, () -> write(state, services));
+        submit(daemon, job, () -> write(state, services));
       }
 
       @Override
-      public void createAuthority(long ticket) {
+      public void createAuthority(Job<Certificates.Result> job) {
         String name = "<authority " + Long.toHexString(chance.draw()) + ">";
-        submit(daemon, ticket, () -> new Created(new Authority(name, "key", END_OF_AUTHORITIES)));
+        submit(daemon, job, () -> new Created(new Authority(name, "key", END_OF_AUTHORITIES)));
       }
 
       @Override
-      public void reseal(long ticket, TlsState state) {
-        submit(daemon, ticket, () -> new Resealed(state));
+      public void reseal(Job<Certificates.Result> job, TlsState state) {
+        submit(daemon, job, () -> new Resealed(state));
       }
     };
   }
@@ -109,12 +109,13 @@ final class SimCertificates {
     return new Certificates.Kept(state, folders);
   }
 
-  private void submit(Life daemon, long ticket, Supplier<Certificates.Result> work) {
+  private void submit(
+      Life daemon, Job<Certificates.Result> job, Supplier<Certificates.Result> work) {
     busyUntil = Math.max(busyUntil, scene.now()) + chance.anyMillis(5, 1_000);
     Runnable end =
         () -> {
           if (node.runs(daemon)) {
-            daemon.deliver(new Event.Certified(ticket, work.get()));
+            daemon.deliver(job.ended(work.get()));
           }
         };
     scene.timeline().at(busyUntil, () -> daemon.work(end));

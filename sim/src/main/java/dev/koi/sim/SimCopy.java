@@ -24,7 +24,7 @@ import dev.koi.core.rollout.Upgrade;
 import dev.koi.core.rollout.UpgradeInquiryProcedure;
 import dev.koi.core.rollout.UpgradeOffer;
 import dev.koi.node.port.DefinitionCopy;
-import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.sim.SimDefinition.Files;
 import dev.koi.sim.SimDefinition.Flaw;
 import dev.koi.wire.api.Bundle;
@@ -110,39 +110,45 @@ final class SimCopy {
   DefinitionCopy door(Life daemon) {
     return new DefinitionCopy() {
       @Override
-      public void plan(long ticket, Target target, Bundle bundle, boolean check) {
-        submit(daemon, ticket, () -> planned(target, open(bundle), check));
+      public void plan(
+          Job<DefinitionCopy.Result> job, Target target, Bundle bundle, boolean check) {
+        submit(daemon, job, () -> planned(target, open(bundle), check));
       }
 
       @Override
       public void install(
-          long ticket, Target target, Bundle bundle, boolean settings, List<GroupChange> groups) {
+          Job<DefinitionCopy.Result> job,
+          Target target,
+          Bundle bundle,
+          boolean settings,
+          List<GroupChange> groups) {
         groups.forEach(change -> order.changes(node, daemon, target, change));
         if (Procedure.of(target) instanceof NodeUpgradeProcedure procedure) {
           version = procedure.upgrade().to(); // its script has succeeded
         }
-        submit(daemon, ticket, () -> write(target, open(bundle), settings, groups));
+        submit(daemon, job, () -> write(target, open(bundle), settings, groups));
       }
 
       @Override
-      public void export(long ticket) {
-        submit(daemon, ticket, () -> new Failed("a simulated node has no files to export"));
+      public void export(Job<DefinitionCopy.Result> job) {
+        submit(daemon, job, () -> new Failed("a simulated node has no files to export"));
       }
 
       @Override
-      public void listBackups(long ticket, @Nullable String group) {
-        submit(daemon, ticket, () -> new Failed("a simulated node has no backups"));
+      public void listBackups(Job<DefinitionCopy.Result> job, @Nullable String group) {
+        submit(daemon, job, () -> new Failed("a simulated node has no backups"));
       }
     };
   }
 
-  private void submit(Life daemon, long ticket, Supplier<DefinitionCopy.Result> work) {
+  private void submit(
+      Life daemon, Job<DefinitionCopy.Result> job, Supplier<DefinitionCopy.Result> work) {
     long time = chance.once(0.03) ? chance.anyMillis(200, 3_000) : chance.anyMillis(1, 200);
     busyUntil = Math.max(busyUntil, scene.now()) + time;
     Runnable end =
         () -> {
           if (node.runs(daemon)) {
-            daemon.deliver(new Event.Copied(ticket, work.get()));
+            daemon.deliver(job.ended(work.get()));
           }
         };
     scene.timeline().at(busyUntil, () -> daemon.work(end));

@@ -8,10 +8,12 @@ import dev.koi.node.port.Certificates;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.Prober;
 import dev.koi.node.port.Reread;
 import java.util.IdentityHashMap;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** A machine's configuration, of which only the groups are ever edited. */
@@ -61,8 +63,8 @@ final class SimFiles implements ConfigFiles {
 
   /** The next start does not read it: a simulated koi.conf lists every node. */
   @Override
-  public void savePeers(PeersFile peers, long ticket) {
-    scene.timeline().after(READING_NANOS, () -> life.deliver(new Event.FileSaved(ticket, null)));
+  public void savePeers(PeersFile peers, Job<Optional<String>> job) {
+    scene.timeline().after(READING_NANOS, () -> life.deliver(job.ended(Optional.empty())));
   }
 
   @Override

@@ -22,6 +22,7 @@ import dev.koi.node.base.Settings;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
 import dev.koi.node.port.Scripts;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Predicate;
@@ -437,7 +439,7 @@ class GroupWorkersTest {
     }
 
     @Override
-    public void savePeers(PeersFile peers, long ticket) {
+    public void savePeers(PeersFile peers, Job<Optional<String>> job) {
       throw new AssertionError("no node joins here");
     }
   }

@@ -16,6 +16,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.KeyFiles;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
@@ -37,6 +38,7 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
@@ -91,9 +93,9 @@ class LifecycleTest {
     }
 
     @Override
-    public void save(KeyFile expected, KeyFile next, long ticket) {
+    public void save(KeyFile expected, KeyFile next, Job<Optional<String>> job) {
       files.put(node.name(), next);
-      cluster.world.timeline.after(1_000_000, () -> node.tell(new Event.FileSaved(ticket, null)));
+      cluster.world.timeline.after(1_000_000, () -> node.tell(job.ended(Optional.empty())));
     }
 
     @Override
@@ -117,8 +119,8 @@ class LifecycleTest {
     }
 
     @Override
-    public void savePeers(PeersFile peers, long ticket) {
-      rest.savePeers(peers, ticket);
+    public void savePeers(PeersFile peers, Job<Optional<String>> job) {
+      rest.savePeers(peers, job);
     }
   }
 

@@ -16,6 +16,7 @@ import dev.koi.node.base.Settings;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Disk;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Phase;
@@ -25,6 +26,7 @@ import dev.koi.wire.state.StateCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -130,8 +132,8 @@ class PartialStateTest {
       public void taken(Reread.Fresh fresh) {}
 
       @Override
-      public void savePeers(PeersFile peers, long ticket) {
-        node.tell(new Event.FileSaved(ticket, null));
+      public void savePeers(PeersFile peers, Job<Optional<String>> job) {
+        node.tell(job.ended(Optional.empty()));
       }
     };
   }

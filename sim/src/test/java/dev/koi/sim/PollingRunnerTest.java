@@ -12,6 +12,7 @@ import dev.koi.node.base.Settings;
 import dev.koi.node.base.Transport;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.KeyFiles;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
@@ -26,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -306,8 +308,8 @@ class PollingRunnerTest {
     public void taken(KeyRing keys) {}
 
     @Override
-    public void savePeers(PeersFile peers, long ticket) {
-      rest.savePeers(peers, ticket);
+    public void savePeers(PeersFile peers, Job<Optional<String>> job) {
+      rest.savePeers(peers, job);
     }
 
     @Override
@@ -316,8 +318,8 @@ class PollingRunnerTest {
     }
 
     @Override
-    public void save(KeyFile expected, KeyFile next, long ticket) {
-      rest.savePeers(new PeersFile(List.of(), List.of()), ticket); // only for its FileSaved
+    public void save(KeyFile expected, KeyFile next, Job<Optional<String>> job) {
+      rest.savePeers(new PeersFile(List.of(), List.of()), job); // only for its result
     }
   }
 }

@@ -11,6 +11,7 @@ import dev.koi.core.name.NodeId;
 import dev.koi.core.raft.RaftOutput.Persist;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.Ledger;
 import dev.koi.node.port.Ledger.Word;
 import dev.koi.node.port.Ports;
@@ -24,6 +25,7 @@ import dev.koi.wire.api.Response;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -73,7 +75,7 @@ class StoreDiskTest {
   private static ConfigFiles changed(Ports ports) {
     return new ConfigFiles() {
       @Override
-      public void savePeers(PeersFile peers, long ticket) {
+      public void savePeers(PeersFile peers, Job<Optional<String>> job) {
         throw new AssertionError("no node joins here");
       }
 

@@ -1,6 +1,7 @@
 package dev.koi.node.admin;
 
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.events.Diary;
 import dev.koi.node.links.Links;
 import dev.koi.node.port.Event;
@@ -29,9 +30,10 @@ public final class JoinService {
       Supplier<@Nullable KeyValueStore> members,
       Links links,
       Ports ports,
+      Jobs jobs,
       Diary diary) {
     this.members = members;
-    this.peers = new PeersRecorder(cluster, links, ports, diary);
+    this.peers = new PeersRecorder(cluster, links, ports, jobs, diary);
     this.server = new JoinServer(cluster, members, peers, ports, diary);
     this.admission = new MemberAdmission(cluster, diary);
     this.roles = new RoleRecorder(cluster);
@@ -41,10 +43,6 @@ public final class JoinService {
   /** Takes a datagram that {@link JoinExchange#isRequest}; false if it changes nothing. */
   public boolean receive(Event.Arrived arrived, Moment now) {
     return server.receive(arrived.from(), arrived.datagram(), now);
-  }
-
-  public void saved(Event.FileSaved event, Moment now) {
-    peers.saved(event, now);
   }
 
   /** Called at least with every heartbeat, so nobody has to wake for it. */

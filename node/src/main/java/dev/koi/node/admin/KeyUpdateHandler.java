@@ -5,10 +5,10 @@ import dev.koi.config.keys.Key;
 import dev.koi.config.keys.KeyFile;
 import dev.koi.config.keys.KeyRotation;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.links.Links;
-import dev.koi.node.port.Event;
 import dev.koi.node.port.KeyFiles;
 import dev.koi.node.port.Ports;
 import dev.koi.node.status.Reply;
@@ -19,6 +19,7 @@ import dev.koi.wire.api.Response;
 import dev.koi.wire.seal.KeyRing;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +34,13 @@ public final class KeyUpdateHandler implements RequestHandler {
   private final Links links;
   private final Diary diary;
   private final BooleanSupplier reloading;
-  private @Nullable Saving saving;
-
-  private record Saving(long ticket, KeyFile next, String done, String by, Reply reply) {}
+  private final Jobs jobs;
+  private @Nullable Reply saving;
 
   /** {@code reloading} says whether files were read whose keys may yet replace those of a step. */
   public KeyUpdateHandler(
-      Self self, Ports ports, Links links, Diary diary, BooleanSupplier reloading) {
+      Self self, Ports ports, Links links, Diary diary, Jobs jobs, BooleanSupplier reloading) {
+    this.jobs = jobs;
     this.self = self;
     this.ports = ports;
     this.links = links;
@@ -115,34 +116,36 @@ public final class KeyUpdateHandler implements RequestHandler {
     if (next.equals(file)) {
       reply.with(Response.done(done));
     } else {
-      saving = new Saving(ports.entropy().draw(), next, done, StoreAudit.caller(request), reply);
-      files.save(file, next, saving.ticket());
+      saving = reply;
+      String by = StoreAudit.caller(request);
+      jobs.<Optional<String>>run(
+          job -> files.save(file, next, job), (failure, at) -> saved(next, done, by, failure));
     }
   }
 
-  public void saved(Event.FileSaved event) {
-    Saving was = saving;
-    if (was == null || was.ticket() != event.ticket()) {
-      return;
-    }
+  private void saved(KeyFile next, String done, String by, Optional<String> failure) {
+    Reply reply = saving;
     saving = null;
-    if (event.failure() != null) {
-      diary.error("Key rotation failed: " + event.failure());
-      was.reply().with(Response.refused(Refusal.FAILED, event.failure()));
+    if (reply == null) {
       return;
     }
-    KeyRing ring = was.next().ring();
+    if (failure.isPresent()) {
+      diary.error("Key rotation failed: " + failure.get());
+      reply.with(Response.refused(Refusal.FAILED, failure.get()));
+      return;
+    }
+    KeyRing ring = next.ring();
     self.goBy(self.settings().with(self.configuration(), ring));
     links.keys(ring);
     Objects.requireNonNull(ports.files().keyFiles()).taken(ring);
-    diary.info("Key rotation: " + was.done() + ", by " + was.by());
-    was.reply().with(Response.done(was.done()));
+    diary.info("Key rotation: " + done + ", by " + by);
+    reply.with(Response.done(done));
   }
 
   @Override
   public void close() {
     if (saving != null) {
-      saving.reply().with(Outcomes.stopping());
+      saving.with(Outcomes.stopping());
       saving = null;
     }
   }

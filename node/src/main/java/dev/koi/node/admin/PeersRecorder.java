@@ -8,12 +8,12 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.join.JoinRecords;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.Diary;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Links;
 import dev.koi.node.links.Path;
-import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.status.ClusterView;
@@ -21,6 +21,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -38,15 +39,16 @@ final class PeersRecorder {
   private final ClusterView cluster;
   private final Links links;
   private final Ports ports;
+  private final Jobs jobs;
   private final Diary diary;
   private @Nullable PeersFile saved;
-  private @Nullable PeersFile saving;
-  private long ticket;
+  private boolean saving;
   private Moment notBefore;
   private Moment nextLook;
   private List<NodeName> lastVoters = List.of();
 
-  PeersRecorder(ClusterView cluster, Links links, Ports ports, Diary diary) {
+  PeersRecorder(ClusterView cluster, Links links, Ports ports, Jobs jobs, Diary diary) {
+    this.jobs = jobs;
     this.self = cluster.self();
     this.cluster = cluster;
     this.links = links;
@@ -57,7 +59,7 @@ final class PeersRecorder {
   }
 
   void step(KeyValueStore member, Moment now) {
-    if (saving != null
+    if (saving
         || now.isBefore(notBefore)
         || !member.knowsLeader()
         || !new JoinRecords(member.state().store()).exist()) {
@@ -71,9 +73,10 @@ final class PeersRecorder {
     nextLook = now.plus(INTERVAL);
     PeersFile current = current(member, now);
     if (!current.equals(saved) && !current.electors().isEmpty()) {
-      saving = current;
-      ticket = ports.entropy().draw();
-      ports.files().savePeers(current, ticket);
+      saving = true;
+      jobs.<Optional<String>>run(
+          job -> ports.files().savePeers(current, job),
+          (failure, at) -> saved(current, failure, at));
     }
   }
 
@@ -81,16 +84,11 @@ final class PeersRecorder {
    * The file counts only once it is on disk: until then status says that cluster.electors is
    * outdated.
    */
-  void saved(Event.FileSaved event, Moment now) {
-    PeersFile peers = saving;
-    if (peers == null || event.ticket() != ticket) {
-      return;
-    }
-    saving = null;
-    if (event.failure() != null) {
+  private void saved(PeersFile peers, Optional<String> failure, Moment now) {
+    saving = false;
+    if (failure.isPresent()) {
       diary.warn(
-          event.failure()
-              + ". Add the nodes that joined to cluster.electors and cluster.transport.");
+          failure.get() + ". Add the nodes that joined to cluster.electors and cluster.transport.");
       notBefore = now.plus(RETRY);
       return;
     }

@@ -164,7 +164,7 @@ final class DaemonAssembly {
   final GroupDeclarer declarer;
   final DeclarationServer declarations;
   final JoinService joins;
-  final KeyUpdateHandler keys;
+
   final BackupHandler backups;
 
   final Startup startup;
@@ -176,8 +176,7 @@ final class DaemonAssembly {
 
   final DefinitionAgent definitionAgent;
   final DefinitionHandler definitions;
-  final AuthorityHandler authority;
-  final CertificateAgent certificates;
+
   final HandoverHandler handover;
   final Departure departure;
 
@@ -337,7 +336,7 @@ final class DaemonAssembly {
             diary,
             loaded.groups().keySet());
     declarations = new DeclarationServer(cluster, state, controller, post, diary);
-    joins = new JoinService(cluster, store::replica, links, ports, diary);
+    joins = new JoinService(cluster, store::replica, links, ports, jobs, diary);
     reloading =
         new Reloading(
             self,
@@ -347,14 +346,14 @@ final class DaemonAssembly {
             store::lost,
             () -> RestartRisks.ofReload(pair, ports.clock().now()));
     configuration = new ConfigurationUpdates(ports.files(), links, runner, reloading, departure);
-    keys = new KeyUpdateHandler(self, ports, links, diary, reloading::hasReadingUnderWay);
+
     backups = new BackupHandler(self, store::replica, ports);
 
     DrillAgent drills = new DrillAgent(cluster, groupProbes, post, delays, diary);
 
     definitionAgent =
         new DefinitionAgent(
-            cluster, ports, updates, drills, reloading::order, reporting::sequence, diary);
+            cluster, ports, jobs, updates, drills, reloading::order, reporting::sequence, diary);
 
     ImpactSurvey survey = new ImpactSurvey(cluster, calls);
     definitions =
@@ -369,10 +368,7 @@ final class DaemonAssembly {
             calls,
             ports.entropy(),
             diary);
-    authority = new AuthorityHandler(cluster, store::replica, ports, diary);
-    certificates =
-        new CertificateAgent(
-            cluster, ports, updates, runner::look, authority::storedVersion, calls);
+
     HandoverSource source =
         new HandoverSource(
             self,
@@ -438,14 +434,18 @@ final class DaemonAssembly {
     components.register(new PackageStatusHandler(new PackageList(cluster)));
     components.register(new UpgradeHandler(self, state, controller, store, links, diary));
     components.register(new TimerRunsHandler(cluster, runner, post, new TimerRelayPace()));
-    components.register(keys);
+    components.register(
+        new KeyUpdateHandler(self, ports, links, diary, jobs, reloading::hasReadingUnderWay));
     components.register(new KeyPlanHandler(cluster, store::replica, links));
     components.register(backups);
     components.register(drills);
     components.register(definitionAgent);
     components.register(definitions);
+    var authority = new AuthorityHandler(cluster, store::replica, ports, jobs, diary);
     components.register(authority);
-    components.register(certificates);
+    components.register(
+        new CertificateAgent(
+            cluster, ports, updates, runner::look, authority::storedVersion, calls, jobs));
     components.register(handover);
     components.register(new TakeoverResult(self, ports.handovers(), state, runner, diary));
     if (examiner != null) {

@@ -40,10 +40,7 @@ final class Dispatcher {
     switch (event) {
       case Event.Tick _ -> {}
       case Event.Arrived join -> due = takesRequests() && node.joins.receive(join, now);
-      case Event.FileSaved f -> {
-        node.joins.saved(f, now);
-        node.keys.saved(f);
-      }
+
       case Event.Saved s -> {
         node.memory.saved(s.ticket());
         node.runner.saved(now);
@@ -71,10 +68,7 @@ final class Dispatcher {
           node.runner.look(l, now);
         }
       }
-      case Event.Certified c -> {
-        node.certificates.certified(c, now);
-        node.authority.certified(c);
-      }
+
       case Event.Resolved r -> node.neighbourhood.resolved(r);
       case Event.Joined j -> node.neighbourhood.joined(j);
       case Event.ResourcesChecked r -> node.health.resources(r.lost());
@@ -83,7 +77,7 @@ final class Dispatcher {
       case Event.LauncherLost l -> node.diary.error(l.why());
       case Event.Reload r -> node.reloading.signalled(r.why());
       case Event.Reread r -> node.configuration.reread(r, now);
-      case Event.Copied c -> node.definitionAgent.copied(c, now);
+
       case Event.JobEnded e -> node.jobs.ended(e, now);
       case Event.FromSockets s -> {
         node.connections.reported(s.result(), now);

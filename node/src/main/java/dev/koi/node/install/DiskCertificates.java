@@ -9,6 +9,7 @@ import dev.koi.core.tls.TlsState;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Certificates;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.Reread;
 import dev.koi.node.real.BackgroundThreads;
 import dev.koi.services.definition.DefinitionCipher;
@@ -60,7 +61,7 @@ public final class DiskCertificates implements Certificates, AutoCloseable {
   private Configuration.@Nullable Cluster keysOf;
   private @Nullable AuthorityKeys keys;
   private @Nullable TlsState saved;
-  private Event.@Nullable Certified posted;
+  private @Nullable Event posted;
 
   public DiskCertificates(
       Supplier<Reread.Fresh> running, Consumer<Event> inbox, Consumer<String> warn) {
@@ -71,7 +72,7 @@ public final class DiskCertificates implements Certificates, AutoCloseable {
 
   @Override
   public void keep(
-      long ticket,
+      Job<Result> job,
       @Nullable TlsState state,
       List<CertifiedService> services,
       List<String> addresses) {
@@ -80,7 +81,7 @@ public final class DiskCertificates implements Certificates, AutoCloseable {
     }
     Runnable check =
         () -> {
-          Event.Certified event = attempt(ticket, () -> keep(state, services, addresses));
+          Event event = attempt(job, () -> keep(state, services, addresses));
           if (!event.equals(posted)) {
             posted = event;
             inbox.accept(event);
@@ -157,9 +158,9 @@ public final class DiskCertificates implements Certificates, AutoCloseable {
   }
 
   @Override
-  public void createAuthority(long ticket) {
+  public void createAuthority(Job<Result> job) {
     submit(
-        ticket,
+        job,
         () -> {
           Authority authority = ssl().createAuthority(Instant.now());
           return new Created(keys().seal(authority));
@@ -167,24 +168,24 @@ public final class DiskCertificates implements Certificates, AutoCloseable {
   }
 
   @Override
-  public void reseal(long ticket, TlsState state) {
-    submit(ticket, () -> new Resealed(keys().seal(keys().open(state))));
+  public void reseal(Job<Result> job, TlsState state) {
+    submit(job, () -> new Resealed(keys().seal(keys().open(state))));
   }
 
-  private void submit(long ticket, Work work) {
-    thread.execute(() -> inbox.accept(attempt(ticket, work)));
+  private void submit(Job<Result> job, Work work) {
+    thread.execute(() -> inbox.accept(attempt(job, work)));
   }
 
-  private static Event.Certified attempt(long ticket, Work work) {
-    Result result;
-    try {
-      result = work.run();
-    } catch (IOException e) {
-      result = new Failed(Words.of(e));
-    } catch (RuntimeException e) { // the caller waits for an answer to each ticket
-      result = new Failed("internal error, please report it: " + e);
-    }
-    return new Event.Certified(ticket, result);
+  private static Event attempt(Job<Result> job, Work work) {
+    return job.run(
+        () -> {
+          try {
+            return work.run();
+          } catch (IOException e) {
+            return new Failed(Words.of(e));
+          }
+        },
+        Failed::new);
   }
 
   private AuthorityKeys keys() throws IOException {

@@ -22,6 +22,7 @@ import dev.koi.core.rollout.UpgradeInquiryProcedure;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.Reread;
 import dev.koi.node.real.BackgroundThreads;
 import dev.koi.services.definition.Definition;
@@ -73,8 +74,8 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
   }
 
   @Override
-  public void plan(long ticket, Target target, Bundle bundle, boolean check) {
-    submit(ticket, node -> planOn(node, target, bundle, check));
+  public void plan(Job<Result> job, Target target, Bundle bundle, boolean check) {
+    submit(job, node -> planOn(node, target, bundle, check));
   }
 
   private Result planOn(LocalNode node, Target target, Bundle bundle, boolean check)
@@ -116,9 +117,9 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
 
   @Override
   public void install(
-      long ticket, Target target, Bundle bundle, boolean settings, List<GroupChange> groups) {
+      Job<Result> job, Target target, Bundle bundle, boolean settings, List<GroupChange> groups) {
     submit(
-        ticket,
+        job,
         node ->
             switch (Procedure.of(target)) {
               case ApplyProcedure _ -> installRevision(node, target, bundle, settings, groups);
@@ -179,9 +180,9 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
   }
 
   @Override
-  public void export(long ticket) {
+  public void export(Job<Result> job) {
     submit(
-        ticket,
+        job,
         node -> {
           LocalExport export = LocalExport.of(node);
           Bundle bundle = cipher(node).seal(export.definition());
@@ -192,37 +193,34 @@ public final class DiskCopy implements DefinitionCopy, AutoCloseable {
   }
 
   @Override
-  public void listBackups(long ticket, @Nullable String group) {
-    submit(listings, ticket, node -> BackupList.read(node, group));
+  public void listBackups(Job<Result> job, @Nullable String group) {
+    submit(listings, job, node -> BackupList.read(node, group));
   }
 
-  private void submit(long ticket, Work work) {
+  private void submit(Job<Result> job, Work work) {
     submit(
         thread,
-        ticket,
+        job,
         node -> {
           FileTransaction.recover(node.copyFolder());
           return work.on(node);
         });
   }
 
-  private void submit(ExecutorService executor, long ticket, Work work) {
-    executor.execute(
-        () -> {
-          Result result;
-          try {
-            result = work.on(new LocalNode(files, running.get(), environment(), guard()));
-          } catch (IOException e) {
-            result = new Failed(Words.of(e));
-          } catch (UncheckedIOException e) {
-            result = new Failed(Words.of(Objects.requireNonNull(e.getCause())));
-          } catch (IllegalArgumentException e) {
-            result = new Failed("the definition cannot be used: " + e.getMessage());
-          } catch (RuntimeException e) { // the caller waits for an answer to each ticket
-            result = new Failed("internal error, please report it: " + e);
-          }
-          inbox.accept(new Event.Copied(ticket, result));
-        });
+  private void submit(ExecutorService executor, Job<Result> job, Work work) {
+    executor.execute(() -> inbox.accept(job.run(() -> attempt(work), Failed::new)));
+  }
+
+  private Result attempt(Work work) {
+    try {
+      return work.on(new LocalNode(files, running.get(), environment(), guard()));
+    } catch (IOException e) {
+      return new Failed(Words.of(e));
+    } catch (UncheckedIOException e) {
+      return new Failed(Words.of(Objects.requireNonNull(e.getCause())));
+    } catch (IllegalArgumentException e) {
+      return new Failed("the definition cannot be used: " + e.getMessage());
+    }
   }
 
   private DefinitionCipher cipher(LocalNode node) throws IOException {

@@ -8,26 +8,26 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The work with keys and certificates. Each call is followed by an {@link Event.Certified}. */
+/** The work with keys and certificates. */
 public interface Certificates {
 
   /**
    * Keeps the services' folders {@code tls} from now on, in place of those of the last call. The
-   * event is repeated whenever the result changes, as with a renewal.
+   * job has a further result whenever that changes, as with a renewal.
    *
    * @param state null: the one that this node has saved
    * @param addresses those at which other nodes reach this one
    */
   void keep(
-      long ticket,
+      Job<Result> job,
       @Nullable TlsState state,
       List<CertifiedService> services,
       List<String> addresses);
 
-  void createAuthority(long ticket);
+  void createAuthority(Job<Result> job);
 
   /** Seals the state's keys with the present cluster key. */
-  void reseal(long ticket, TlsState state);
+  void reseal(Job<Result> job, TlsState state);
 
   /** What came of a call. */
   sealed interface Result {}

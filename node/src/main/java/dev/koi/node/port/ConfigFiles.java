@@ -5,6 +5,7 @@ import dev.koi.config.PeersFile;
 import dev.koi.config.Review;
 import dev.koi.config.Stated;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The configuration's files, and what follows them that is not the daemon's own. */
@@ -35,8 +36,8 @@ public interface ConfigFiles {
     return null;
   }
 
-  /** Replaces the peers file, durably; exactly one {@link Event.FileSaved} of this ticket follows. */
-  void savePeers(PeersFile peers, long ticket);
+  /** Replaces the peers file, durably. The result says why that has failed, or is empty. */
+  void savePeers(PeersFile peers, Job<Optional<String>> job);
 
   /** Null where there are no files to keep it in. */
   default @Nullable DefinitionCopy definition() {

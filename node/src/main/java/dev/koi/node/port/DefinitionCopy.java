@@ -11,8 +11,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This node's copy of the cluster definition: its settings, and the folders of its services. Each
- * call is followed by one {@link Event.Copied} of its ticket, in the order of the calls.
+ * This node's copy of the cluster definition: its settings, and the folders of its services. The
+ * jobs end in the order of the calls.
  */
 public interface DefinitionCopy {
 
@@ -21,14 +21,14 @@ public interface DefinitionCopy {
    *
    * @param check also test the changed services against this machine
    */
-  void plan(long ticket, Target target, Bundle bundle, boolean check);
+  void plan(Job<Result> job, Target target, Bundle bundle, boolean check);
 
   /** Writes these parts of a plan: all of them or none, also across a power cut. */
   void install(
-      long ticket, Target target, Bundle bundle, boolean settings, List<GroupChange> groups);
+      Job<Result> job, Target target, Bundle bundle, boolean settings, List<GroupChange> groups);
 
   /** Describes this node's own settings and services as a definition. */
-  void export(long ticket);
+  void export(Job<Result> job);
 
   /**
    * Has the group's replicated service list its backups. That may hang, so it alone is done beside
@@ -36,7 +36,7 @@ public interface DefinitionCopy {
    *
    * @param group null: the only one whose service can
    */
-  void listBackups(long ticket, @Nullable String group);
+  void listBackups(Job<Result> job, @Nullable String group);
 
   /** What came of a call. */
   sealed interface Result {}

@@ -191,15 +191,6 @@ public sealed interface Event {
   /** The configuration was read again. */
   record Reread(long ticket, dev.koi.node.port.Reread what) implements Event {}
 
-  /** A file beside the configuration is on disk, or else {@code failure} says why not. */
-  record FileSaved(long ticket, @Nullable String failure) implements Event {}
-
-  /** What came of a call of {@link DefinitionCopy}. */
-  record Copied(long ticket, DefinitionCopy.Result result) implements Event {}
-
-  /** What came of a call of {@link Certificates}. */
-  record Certified(long ticket, Certificates.Result result) implements Event {}
-
   /** What came of the orders to {@link Sockets}. */
   record FromSockets(Sockets.Result result) implements Event {}
 

@@ -8,17 +8,18 @@ import dev.koi.core.rollout.NodeProgress;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.time.Moment;
 import dev.koi.node.admin.ConfigReloader;
+import dev.koi.node.admin.JobReplies;
 import dev.koi.node.admin.RequestHandler;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.drill.DrillAgent;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.DefinitionCopy;
-import dev.koi.node.port.Entropy;
-import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.node.runner.ServiceUpdates;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.DefinitionFindings;
 import dev.koi.node.status.Reply;
+import dev.koi.wire.api.BackupsView;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DefinitionJson;
 import dev.koi.wire.api.MalformedResponse;
@@ -51,16 +52,17 @@ public final class DefinitionAgent implements RequestHandler {
   /** A proposed change that is being checked, or was. */
   private static final class Check {
     private final Target target;
-    private final long ticket;
     private DefinitionCopy.@Nullable Planned result;
 
-    Check(Target target, long ticket) {
+    Check(Target target) {
       this.target = target;
-      this.ticket = ticket;
     }
   }
 
   private static final int MAX_KEPT = 3;
+
+  /** Each runs a script, which may hang until its time-out. */
+  private static final int MAX_LISTINGS = 4;
 
   private final ClusterView cluster;
   private final @Nullable DefinitionCopy copy;
@@ -68,14 +70,14 @@ public final class DefinitionAgent implements RequestHandler {
   private final DrillAgent drills;
   private final ConfigReloader reloader;
   private final LongSupplier reportNumber;
-  private final Entropy entropy;
+  private final Jobs jobs;
   private final Diary diary;
 
   private final List<Waiting> waiting = new ArrayList<>();
   private final Deque<Pieces> bundles = new ArrayDeque<>();
   private final Deque<Check> checks = new ArrayDeque<>();
   private final NodeExport export;
-  private final BackupListings backups;
+  private final JobReplies backups;
   private @Nullable NodeRequest latest;
   private @Nullable NodeRollout rollout;
 
@@ -85,6 +87,7 @@ public final class DefinitionAgent implements RequestHandler {
   public DefinitionAgent(
       ClusterView cluster,
       Ports ports,
+      Jobs jobs,
       ServiceUpdates services,
       DrillAgent drills,
       ConfigReloader reloader,
@@ -96,10 +99,10 @@ public final class DefinitionAgent implements RequestHandler {
     this.drills = drills;
     this.reloader = reloader;
     this.reportNumber = reportNumber;
-    this.entropy = ports.entropy();
+    this.jobs = jobs;
     this.diary = diary;
-    this.export = new NodeExport(cluster.self(), entropy);
-    this.backups = new BackupListings(entropy);
+    this.export = new NodeExport(cluster.self(), jobs);
+    this.backups = new JobReplies(jobs, MAX_LISTINGS, "too many lists of backups at once");
   }
 
   @Override
@@ -116,12 +119,12 @@ public final class DefinitionAgent implements RequestHandler {
   public void handle(Request asked, Moment deadline, Moment now, Reply reply)
       throws MalformedResponse {
     if (asked.command() == Command.BACKUP_LIST) {
-      backups.asked(copy, asked.group(), reply);
+      listBackups(asked.group(), reply);
       return;
     }
     NodeRequest request = DefinitionJson.read(NodeRequest.class, asked.argument());
     if (copy == null) {
-      answer(reply, NodeAnswer.of(NodeProgress.of(NodePlan.of(0, List.of()))));
+      reply.with(response(NodeAnswer.of(NodeProgress.of(NodePlan.of(0, List.of())))));
     } else if (request.kind() == NodeRequest.Kind.EXPORT) {
       export.asked(copy, request.index(), reply);
     } else if (!request.leader().equals(String.valueOf(cluster.leader())) || isLate(request)) {
@@ -129,6 +132,21 @@ public final class DefinitionAgent implements RequestHandler {
     } else {
       take(copy, request, reply, now);
     }
+  }
+
+  /** It needs no leader, and no master. */
+  private void listBackups(@Nullable String group, Reply reply) {
+    if (copy == null) {
+      reply.with(Response.refused(Refusal.FAILED, "this node has no services"));
+    } else {
+      backups.answer(reply, job -> copy.listBackups(job, group), DefinitionAgent::listed);
+    }
+  }
+
+  private static Response listed(DefinitionCopy.Result result) {
+    return result instanceof DefinitionCopy.Listed(BackupsView view)
+        ? Response.done(DefinitionJson.pack(BackupsView.class, view))
+        : Response.refused(Refusal.FAILED, ((DefinitionCopy.Failed) result).why());
   }
 
   private boolean isLate(NodeRequest request) {
@@ -144,15 +162,17 @@ public final class DefinitionAgent implements RequestHandler {
     Pieces pieces = pieces(target);
     pieces.offer(request.index(), request.data());
     if (pieces.need() >= 0) {
-      answer(reply, new NodeAnswer(pieces.need(), NodeProgress.UNKNOWN, null));
+      reply.with(response(new NodeAnswer(pieces.need(), NodeProgress.UNKNOWN, null)));
       return;
     }
     if (isRecheck(target)) {
       drills.recheck(target, now);
     } else if (request.kind() == NodeRequest.Kind.CHECK) {
       if (check(target) == null) {
-        keep(checks, new Check(target, entropy.draw()));
-        files.plan(checks.getFirst().ticket, target, pieces.bundle(), true);
+        Check check = keep(checks, new Check(target));
+        jobs.<DefinitionCopy.Result>run(
+            job -> files.plan(job, target, pieces.bundle(), true),
+            (result, at) -> check.result = NodeRollout.planOf(result));
       }
     } else {
       latest = request;
@@ -216,7 +236,7 @@ public final class DefinitionAgent implements RequestHandler {
     }
     NodeRollout.Reloader reload =
         (then, at) -> reloader.order("the roll-out", null, at.plus(LONGEST_RELOAD), then);
-    rollout = new NodeRollout(target, pieces.bundle(), copy, services, reload, entropy, diary);
+    rollout = new NodeRollout(target, pieces.bundle(), copy, services, reload, jobs, diary);
     rollout.makePlan(target.mode() != Target.Mode.TAKE_BACK && check(target) == null);
   }
 
@@ -236,26 +256,6 @@ public final class DefinitionAgent implements RequestHandler {
         : rollout.progress(0).with(drills.progress(target));
   }
 
-  /** A call of the {@link DefinitionCopy} has ended. */
-  public void copied(Event.Copied event, Moment now) {
-    export.copied(event);
-    backups.copied(event);
-    for (Check check : checks) {
-      if (check.ticket == event.ticket()) {
-        check.result =
-            event.result() instanceof DefinitionCopy.Planned planned
-                ? planned
-                : new DefinitionCopy.Planned(
-                    NodePlan.refused(0, ((DefinitionCopy.Failed) event.result()).why()),
-                    List.of(),
-                    null);
-      }
-    }
-    if (rollout != null) {
-      rollout.copied(event, now);
-    }
-  }
-
   @Override
   public void step(Moment now) {
     if (runnerDue) {
@@ -269,7 +269,7 @@ public final class DefinitionAgent implements RequestHandler {
       NodeProgress progress = progress(one.request());
       if (!progress.isBusy() || !progress.equals(one.known()) || !now.isBefore(one.until())) {
         waiting.remove(one);
-        answer(one.reply(), NodeAnswer.of(progress.asOfReport(reportNumber.getAsLong())));
+        one.reply().with(response(NodeAnswer.of(progress.asOfReport(reportNumber.getAsLong()))));
       }
     }
   }
@@ -292,8 +292,8 @@ public final class DefinitionAgent implements RequestHandler {
     backups.close(stopping);
   }
 
-  static void answer(Reply reply, NodeAnswer answer) {
-    reply.with(Response.done(DefinitionJson.pack(NodeAnswer.class, answer)));
+  static Response response(NodeAnswer answer) {
+    return Response.done(DefinitionJson.pack(NodeAnswer.class, answer));
   }
 
   @Override

@@ -1,17 +1,15 @@
 package dev.koi.node.rollout;
 
 import dev.koi.core.rollout.NodeProgress;
+import dev.koi.node.admin.JobReplies;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.base.Self;
 import dev.koi.node.port.DefinitionCopy;
-import dev.koi.node.port.Entropy;
-import dev.koi.node.port.Event;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.NodeAnswer;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,41 +18,33 @@ import org.jspecify.annotations.Nullable;
 final class NodeExport {
 
   private final Self self;
-  private final Entropy entropy;
-  private final Map<Long, Reply> reading = new LinkedHashMap<>();
+  private final JobReplies reading;
   private DefinitionCopy.@Nullable Exported latest;
 
-  NodeExport(Self self, Entropy entropy) {
+  NodeExport(Self self, Jobs jobs) {
     this.self = self;
-    this.entropy = entropy;
+    this.reading = new JobReplies(jobs, Integer.MAX_VALUE, "");
   }
 
   void asked(DefinitionCopy copy, int index, Reply reply) {
     if (index == 0) {
-      long ticket = entropy.draw();
-      reading.put(ticket, reply);
-      copy.export(ticket);
+      reading.answer(reply, copy::export, this::exported);
     } else if (latest == null || index < 0 || index >= latest.bundle().pieces().size()) {
       reply.with(Response.refused(Refusal.SUPERSEDED, "its export has changed; try again"));
     } else {
-      answer(latest, index, reply);
+      reply.with(piece(latest, index));
     }
   }
 
-  void copied(Event.Copied event) {
-    Reply reply = reading.remove(event.ticket());
-    if (reply == null) {
-      return;
-    }
-    if (event.result() instanceof DefinitionCopy.Exported exported) {
+  private Response exported(DefinitionCopy.Result result) {
+    if (result instanceof DefinitionCopy.Exported exported) {
       latest = exported;
-      answer(exported, 0, reply);
-    } else {
-      reply.with(Response.refused(Refusal.FAILED, ((DefinitionCopy.Failed) event.result()).why()));
+      return piece(exported, 0);
     }
+    return Response.refused(Refusal.FAILED, ((DefinitionCopy.Failed) result).why());
   }
 
-  private void answer(DefinitionCopy.Exported export, int index, Reply reply) {
+  private Response piece(DefinitionCopy.Exported export, int index) {
     List<String> pieces = export.bundle().pieces();
     var piece =
         new NodeAnswer.Export(
@@ -63,11 +53,10 @@ final class NodeExport {
             pieces.isEmpty() ? "" : pieces.get(index),
             self.configuration().node().runner(),
             index == 0 ? export.warnings() : List.of());
-    DefinitionAgent.answer(reply, new NodeAnswer(-1, NodeProgress.UNKNOWN, piece));
+    return DefinitionAgent.response(new NodeAnswer(-1, NodeProgress.UNKNOWN, piece));
   }
 
   void close(Response why) {
-    reading.values().forEach(reply -> reply.with(why));
-    reading.clear();
+    reading.close(why);
   }
 }

@@ -7,10 +7,9 @@ import dev.koi.core.rollout.NodeProgress;
 import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Target;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.DefinitionCopy;
-import dev.koi.node.port.Entropy;
-import dev.koi.node.port.Event;
 import dev.koi.node.runner.ServiceUpdates;
 import dev.koi.wire.api.Bundle;
 import dev.koi.wire.api.NodeRequest;
@@ -43,23 +42,21 @@ final class NodeRollout {
     RESUMING,
   }
 
-  private record Write(long ticket, boolean settings, List<GroupChange> groups) {}
-
   final Target target;
 
   private final Bundle bundle;
   private final DefinitionCopy copy;
   private final ServiceUpdates services;
   private final Reloader reloader;
-  private final Entropy entropy;
+  private final Jobs jobs;
   private final Diary diary;
 
   private final SortedMap<GroupName, Stage> running = new TreeMap<>();
   private final SortedSet<GroupName> changed = new TreeSet<>();
-  private final List<Write> writes = new ArrayList<>();
+
   private boolean settingsRunning;
   private boolean abandoned;
-  private @Nullable Long planning;
+  private boolean planning;
   private @Nullable NodePlan plan;
   private @Nullable String failure;
 
@@ -69,23 +66,37 @@ final class NodeRollout {
       DefinitionCopy copy,
       ServiceUpdates services,
       Reloader reloader,
-      Entropy entropy,
+      Jobs jobs,
       Diary diary) {
     this.target = target;
     this.bundle = bundle;
     this.copy = copy;
     this.services = services;
     this.reloader = reloader;
-    this.entropy = entropy;
+    this.jobs = jobs;
     this.diary = diary;
   }
 
   /** Makes the plan. The former one and its failure stay visible until it is there. */
   void makePlan(boolean check) {
-    if (planning == null && !hasSteps()) {
-      planning = entropy.draw();
-      copy.plan(planning, target, bundle, check);
+    if (!planning && !hasSteps()) {
+      planning = true;
+      jobs.run(job -> copy.plan(job, target, bundle, check), this::planned);
     }
+  }
+
+  private void planned(DefinitionCopy.Result result, Moment now) {
+    planning = false;
+    failure = null;
+    plan = planOf(result).plan();
+    changed.addAll(planOf(result).changed());
+  }
+
+  /** A failure to make a plan is a plan that refuses. */
+  static DefinitionCopy.Planned planOf(DefinitionCopy.Result result) {
+    return result instanceof DefinitionCopy.Failed(String why)
+        ? new DefinitionCopy.Planned(NodePlan.refused(0, why), List.of(), null)
+        : (DefinitionCopy.Planned) result;
   }
 
   /** Whether a step is under way. */
@@ -104,15 +115,12 @@ final class NodeRollout {
   }
 
   boolean isPlanning() {
-    return planning != null;
+    return planning;
   }
 
   /** Begins a step, if it is due and may be done. */
   void start(NodeRequest.Start step, Moment now) {
-    if (plan == null
-        || planning != null
-        || progress(0).obstacle() != null
-        || target.isBehind(plan)) {
+    if (plan == null || planning || progress(0).obstacle() != null || target.isBehind(plan)) {
       return;
     }
     GroupName group = step.group();
@@ -185,44 +193,24 @@ final class NodeRollout {
   }
 
   private void write(boolean settings, List<GroupChange> groups) {
-    Write write = new Write(entropy.draw(), settings, groups);
-    writes.add(write);
-    copy.install(write.ticket(), target, bundle, settings, groups);
+    jobs.<DefinitionCopy.Result>run(
+        job -> copy.install(job, target, bundle, settings, groups),
+        (result, now) -> written(settings, groups, result, now));
   }
 
-  /** Takes the result if it is of one of its calls. */
-  void copied(Event.Copied event, Moment now) {
-    DefinitionCopy.Result result = event.result();
+  private void written(
+      boolean settings, List<GroupChange> groups, DefinitionCopy.Result result, Moment now) {
     String why = result instanceof DefinitionCopy.Failed failed ? failed.why() : null;
-    if (planning != null && planning == event.ticket()) {
-      planning = null;
-      failure = null;
-      if (result instanceof DefinitionCopy.Planned planned) {
-        plan = planned.plan();
-        changed.addAll(planned.changed());
-      } else {
-        plan = NodePlan.refused(0, String.valueOf(why));
-      }
-    }
-    for (Write write : List.copyOf(writes)) {
-      if (write.ticket() == event.ticket()) {
-        writes.remove(write);
-        written(write, why, now);
-      }
-    }
-  }
-
-  private void written(Write write, @Nullable String why, Moment now) {
     if (why != null) {
       fail(why);
     }
-    for (GroupChange change : write.groups()) {
+    for (GroupChange change : groups) {
       services.resume(change.group(), why == null);
       running.put(change.group(), Stage.RESUMING);
     }
-    if (write.settings() && why == null) {
+    if (settings && why == null) {
       reloader.reload(this::reloaded, now);
-    } else if (write.settings()) {
+    } else if (settings) {
       settingsRunning = false;
     }
   }

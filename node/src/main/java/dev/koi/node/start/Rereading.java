@@ -17,6 +17,7 @@ import dev.koi.node.port.Certificates;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.KeyFiles;
 import dev.koi.node.port.Prober;
@@ -30,6 +31,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -123,9 +125,9 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   }
 
   @Override
-  public void save(KeyFile expected, KeyFile next, long ticket) {
+  public void save(KeyFile expected, KeyFile next, Job<Optional<String>> job) {
     Path file = Path.of(Objects.requireNonNull(current.configuration().cluster().keyfile()));
-    thread.execute(() -> inbox.accept(new Event.FileSaved(ticket, replace(file, expected, next))));
+    thread.execute(() -> inbox.accept(job.ended(Optional.ofNullable(replace(file, expected, next)))));
   }
 
   /** Why the file was not replaced; null if it was. Nodes on one machine may share it. */
@@ -179,7 +181,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   }
 
   @Override
-  public void savePeers(PeersFile peers, long ticket) {
+  public void savePeers(PeersFile peers, Job<Optional<String>> job) {
     Path file = PeersFile.of(reader.files().getLast());
     thread.execute(
         () -> {
@@ -192,7 +194,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
           } catch (IOException e) {
             failure = "Cannot write " + file + ": " + Words.of(e);
           }
-          inbox.accept(new Event.FileSaved(ticket, failure));
+          inbox.accept(job.ended(Optional.ofNullable(failure)));
         });
   }
 

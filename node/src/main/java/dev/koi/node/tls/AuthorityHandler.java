@@ -12,9 +12,10 @@ import dev.koi.core.tls.TlsReport;
 import dev.koi.core.tls.TlsStages;
 import dev.koi.core.tls.TlsState;
 import dev.koi.node.admin.RequestHandler;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Certificates;
-import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.Ports;
 import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.status.ClusterView;
@@ -47,15 +48,14 @@ public final class AuthorityHandler implements RequestHandler {
   private static final Duration NOTICE_BEFORE_END = Duration.ofDays(365);
   private static final Duration WARNING_BEFORE_END = Duration.ofDays(30);
 
-  private record Call(long ticket, Consumer<Certificates.Result> then) {}
-
   private final ClusterView cluster;
   private final AuthorityStore store;
   private final Ports ports;
+  private final Jobs jobs;
   private final Diary diary;
 
   private @Nullable ServerReports reports;
-  private @Nullable Call call;
+  private boolean working;
   private boolean writing;
   private @Nullable String failure;
   private Moment retry;
@@ -64,7 +64,12 @@ public final class AuthorityHandler implements RequestHandler {
   private @Nullable String sealedUnder;
 
   public AuthorityHandler(
-      ClusterView cluster, Supplier<@Nullable KeyValueStore> replica, Ports ports, Diary diary) {
+      ClusterView cluster,
+      Supplier<@Nullable KeyValueStore> replica,
+      Ports ports,
+      Jobs jobs,
+      Diary diary) {
+    this.jobs = jobs;
     this.cluster = cluster;
     this.store = new AuthorityStore(replica);
     this.ports = ports;
@@ -110,7 +115,7 @@ public final class AuthorityHandler implements RequestHandler {
   }
 
   private boolean isBusy() {
-    return writing || call != null;
+    return writing || working;
   }
 
   private void reported(TlsReport report, Moment now, Reply reply) {
@@ -219,20 +224,17 @@ public final class AuthorityHandler implements RequestHandler {
 
   private void create(Consumer<Authority> then, Consumer<@Nullable String> failed) {
     TlsState before = store.state();
-    long ticket = ports.entropy().draw();
-    call =
-        new Call(
-            ticket,
-            result -> {
-              if (!(result instanceof Certificates.Created(Authority authority))) {
-                failed.accept(((Certificates.Failed) result).why());
-              } else if (store.leads() && Objects.equals(before, store.state())) {
-                then.accept(authority);
-              } else {
-                failed.accept("the leader has changed meanwhile; try again");
-              }
-            });
-    Objects.requireNonNull(ports.files().certificates()).createAuthority(ticket);
+    run(
+        Objects.requireNonNull(ports.files().certificates())::createAuthority,
+        result -> {
+          if (!(result instanceof Certificates.Created(Authority authority))) {
+            failed.accept(((Certificates.Failed) result).why());
+          } else if (store.leads() && Objects.equals(before, store.state())) {
+            then.accept(authority);
+          } else {
+            failed.accept("the leader has changed meanwhile; try again");
+          }
+        });
   }
 
   private void change(TlsState next, String what, Consumer<@Nullable String> then) {
@@ -256,13 +258,14 @@ public final class AuthorityHandler implements RequestHandler {
         });
   }
 
-  /** A call of the port has ended. */
-  public void certified(Event.Certified event) {
-    Call ended = call;
-    if (ended != null && ended.ticket() == event.ticket()) {
-      call = null;
-      ended.then().accept(event.result());
-    }
+  private void run(Consumer<Job<Certificates.Result>> work, Consumer<Certificates.Result> then) {
+    working = true;
+    jobs.run(
+        work,
+        (result, now) -> {
+          working = false;
+          then.accept(result);
+        });
   }
 
   @Override
@@ -285,24 +288,21 @@ public final class AuthorityHandler implements RequestHandler {
 
   /** A rotated key must not open later backups, and key files keep only some former keys. */
   private void reseal(Certificates port, TlsState state) {
-    long ticket = ports.entropy().draw();
-    call =
-        new Call(
-            ticket,
-            result -> {
-              if (!(result instanceof Certificates.Resealed(TlsState next))) {
-                ended(((Certificates.Failed) result).why());
-              } else if (store.leads() && state.equals(store.state())) {
-                // Without the time: a restored state must not outrank the nodes' later one.
-                if (!next.equals(state)) {
-                  write(
-                      next.changedAt(0),
-                      "sealed the authority with the new cluster key",
-                      this::resealed);
-                }
-              }
-            });
-    port.reseal(ticket, state);
+    run(
+        job -> port.reseal(job, state),
+        result -> {
+          if (!(result instanceof Certificates.Resealed(TlsState next))) {
+            ended(((Certificates.Failed) result).why());
+          } else if (store.leads() && state.equals(store.state())) {
+            // Without the time: a restored state must not outrank the nodes' later one.
+            if (!next.equals(state)) {
+              write(
+                  next.changedAt(0),
+                  "sealed the authority with the new cluster key",
+                  this::resealed);
+            }
+          }
+        });
   }
 
   private void resealed(@Nullable String why) {

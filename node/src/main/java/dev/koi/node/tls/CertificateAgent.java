@@ -12,13 +12,13 @@ import dev.koi.core.tls.TlsReport;
 import dev.koi.core.tls.TlsServer;
 import dev.koi.core.tls.TlsState;
 import dev.koi.node.base.Component;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.base.PeerAnswer;
 import dev.koi.node.base.PeerCalls;
 import dev.koi.node.base.PeerRequest;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Path;
 import dev.koi.node.port.Certificates;
-import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.node.runner.ServiceUpdates;
@@ -65,7 +65,7 @@ public final class CertificateAgent implements Component {
   private final BiConsumer<Event.Look, Moment> runnerInput;
   private final LongSupplier storedVersion;
   private final PeerCalls calls;
-  private final Entropy entropy;
+  private final Jobs jobs;
 
   private final SortedMap<GroupName, List<ServiceSpec>> groups = new TreeMap<>();
   private final SortedMap<GroupName, Held> held = new TreeMap<>();
@@ -108,14 +108,15 @@ public final class CertificateAgent implements Component {
       ServiceUpdates runner,
       BiConsumer<Event.Look, Moment> runnerInput,
       LongSupplier storedVersion,
-      PeerCalls calls) {
+      PeerCalls calls,
+      Jobs jobs) {
     this.cluster = cluster;
     this.port = ports.files().certificates();
     this.runner = runner;
     this.runnerInput = runnerInput;
     this.storedVersion = storedVersion;
     this.calls = calls;
-    this.entropy = ports.entropy();
+    this.jobs = jobs;
     this.sampled = cluster.self().began();
     this.due = sampled;
     this.firstReport = sampled;
@@ -179,19 +180,18 @@ public final class CertificateAgent implements Component {
 
   private void write() {
     writing = true;
-    ticket = entropy.draw();
-    Objects.requireNonNull(port).keep(ticket, state, services, addresses);
+    jobs.cancel(ticket);
+    ticket =
+        jobs.watch(
+            job -> Objects.requireNonNull(port).keep(job, state, services, addresses),
+            this::written);
   }
 
-  /** A call of the port has ended. */
-  public void certified(Event.Certified event, Moment now) {
-    if (event.ticket() != ticket) {
-      return;
-    }
+  private void written(Certificates.Result result, Moment now) {
     writing = false;
     sampled = cluster.self().began();
-    obstacle = event.result() instanceof Certificates.Failed(String why) ? why : null;
-    if (event.result() instanceof Certificates.Kept next) {
+    obstacle = result instanceof Certificates.Failed(String why) ? why : null;
+    if (result instanceof Certificates.Kept next) {
       for (CertifiedService service : services) {
         if (!Objects.equals(
             next.folders().get(service.place()), kept.folders().get(service.place()))) {

@@ -6,6 +6,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.rollout.Target;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.wire.api.Bundle;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -112,8 +113,9 @@ class PowerCutTest {
     BlockingQueue<Event> inbox = new LinkedBlockingQueue<>();
     TestNode node = new TestNode(folder, "");
     try (DiskCopy copy = new DiskCopy(node.files, () -> null, inbox::add)) {
-      copy.export(1);
-      assertThat(((Event.Copied) inbox.take()).result()).isInstanceOf(DefinitionCopy.Failed.class);
+      copy.export(new Job<>(1));
+      assertThat(((Event.JobEnded) inbox.take()).result())
+          .isInstanceOf(DefinitionCopy.Failed.class);
     }
   }
 
@@ -123,11 +125,12 @@ class PowerCutTest {
     Bundle bundle = TestNode.cipher().seal(TestNode.parse(text));
     Target target = node.target(Target.Mode.ROLL_OUT, 2);
     try (DiskCopy copy = new DiskCopy(node.files, node::read, inbox::add)) {
-      copy.plan(1, target, bundle, false);
-      DefinitionCopy.Result result = ((Event.Copied) inbox.take()).result();
+      copy.plan(new Job<>(1), target, bundle, false);
+      DefinitionCopy.Result result =
+          (DefinitionCopy.Result) ((Event.JobEnded) inbox.take()).result();
       if (result instanceof DefinitionCopy.Planned planned) {
-        copy.install(2, target, bundle, true, planned.plan().groups());
-        return ((Event.Copied) inbox.take()).result();
+        copy.install(new Job<>(2), target, bundle, true, planned.plan().groups());
+        return (DefinitionCopy.Result) ((Event.JobEnded) inbox.take()).result();
       }
       return result;
     }

@@ -5,10 +5,12 @@ import dev.koi.config.PeersFile;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Disk;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
 import dev.koi.node.port.Reread;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -48,7 +50,7 @@ final class MemoryFiles implements Disk, ConfigFiles {
   public void taken(Reread.Fresh fresh) {}
 
   @Override
-  public void savePeers(PeersFile peers, long ticket) {
-    inbox.accept(new Event.FileSaved(ticket, null));
+  public void savePeers(PeersFile peers, Job<Optional<String>> job) {
+    inbox.accept(job.ended(Optional.empty()));
   }
 }
