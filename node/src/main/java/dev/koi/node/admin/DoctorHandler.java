@@ -3,6 +3,7 @@ package dev.koi.node.admin;
 import dev.koi.config.Configuration;
 import dev.koi.config.doctor.SharedSettings;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.base.Post;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.DelayRecorder;
@@ -26,7 +27,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.Set;
-import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -38,7 +38,8 @@ public final class DoctorHandler implements RequestHandler {
 
   private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-  private record Round(Moment began, Future<Measurement> machine, SizeProbes probes) {}
+  /** {@code machine} is null until the measurement has ended. */
+  private record Round(Moment began, SizeProbes probes, Examiner.@Nullable Measured machine) {}
 
   private final ClusterView cluster;
   private final LocalFaults faults;
@@ -46,6 +47,7 @@ public final class DoctorHandler implements RequestHandler {
   private final Post post;
   private final Clock clock;
   private final Examiner examiner;
+  private final Jobs jobs;
   private final DelayRecorder delays;
   private final ServiceUpdates services;
   private @Nullable Round running;
@@ -58,6 +60,7 @@ public final class DoctorHandler implements RequestHandler {
       Post post,
       Clock clock,
       Examiner examiner,
+      Jobs jobs,
       DelayRecorder delays,
       ServiceUpdates services) {
     this.services = services;
@@ -67,6 +70,7 @@ public final class DoctorHandler implements RequestHandler {
     this.post = post;
     this.clock = clock;
     this.examiner = examiner;
+    this.jobs = jobs;
     this.delays = delays;
   }
 
@@ -79,7 +83,7 @@ public final class DoctorHandler implements RequestHandler {
   public void handle(Request request, Moment deadline, Moment now, Reply reply) {
     Self self = cluster.self();
     if (running != null
-        && running.machine().isDone()
+        && running.machine() != null
         && (running.probes().allArrived() || isOld(running, now))) {
       complete = running;
       running = null;
@@ -87,15 +91,17 @@ public final class DoctorHandler implements RequestHandler {
     if (running == null && (complete == null || isOld(complete, now))) {
       SizeProbes probes = new SizeProbes();
       post.send(links.probeFullSize(probes, now));
-      Future<Measurement> machine =
-          examiner.start(self.configuration(), self.settings().name(), services.lacks());
-      running = new Round(now, machine, probes);
+      jobs.<Examiner.Measured>run(
+          job ->
+              examiner.measure(job, self.configuration(), self.settings().name(), services.lacks()),
+          (machine, at) -> running = new Round(now, probes, machine));
+      running = new Round(now, probes, null);
     }
     Round round = complete;
-    if (round != null && round.machine().state() == Future.State.FAILED) {
-      reply.with(
-          Response.refused(
-              Refusal.FAILED, "the measurement failed: " + round.machine().exceptionNow()));
+    Examiner.Measured measured = round == null ? null : round.machine();
+    Measurement machine = measured == null ? null : measured.value();
+    if (measured != null && machine == null) {
+      reply.with(Response.refused(Refusal.FAILED, "the measurement failed: " + measured.failure()));
       return;
     }
     Configuration.Device device = self.configuration().node().guards().device();
@@ -118,9 +124,9 @@ public final class DoctorHandler implements RequestHandler {
                     .filter(this::isInUse)
                     .map(path -> link(path, now))
                     .toList(),
-                round == null
+                round == null || machine == null
                     ? null
-                    : round.machine().resultNow().aged(now.since(round.began()).toMillis()),
+                    : machine.aged(now.since(round.began()).toMillis()),
                 delays.view())));
   }
 

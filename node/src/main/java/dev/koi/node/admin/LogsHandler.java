@@ -1,10 +1,12 @@
 package dev.koi.node.admin;
 
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.Jobs;
 import dev.koi.node.base.Self;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Examiner;
@@ -17,48 +19,32 @@ import dev.koi.wire.api.MalformedResponse;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
-import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Future;
-import java.util.function.BiFunction;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Answers {@code koi logs} for this node. The logs are read outside the event loop. */
 public final class LogsHandler implements RequestHandler {
-  private static final Duration POLL = Duration.ofMillis(25);
+
   private static final int MAX_AT_ONCE = 3;
   private static final int MAX_REMEMBERED = 8_192;
 
-  private record Reading(Future<Response> task, Reply reply) {}
-
   private record Installed(GroupName group, ServiceName name, ServiceType type) {}
 
-  private final BiFunction<LogQuery, List<ServiceSpec>, Future<Response>> reader;
-  private final Supplier<Map<GroupName, List<ServiceSpec>>> current;
-  private final List<Reading> running = new ArrayList<>();
+  private final Self self;
+  private final Examiner examiner;
+  private final ServiceUpdates current;
+  private final JobReplies running;
 
   /** Removed services stay, because the log of one that was taken back says why it failed. */
   private final LinkedHashMap<Installed, ServiceSpec> seen = new LinkedHashMap<>();
 
-  public LogsHandler(Self self, Examiner examiner, ServiceUpdates current) {
-    this(
-        (query, services) ->
-            examiner.readLogs(self.configuration(), self.settings().name(), query, services),
-        () ->
-            current.groups(_ -> true).stream()
-                .collect(Collectors.toMap(group -> group, current::services)));
-  }
-
-  LogsHandler(
-      BiFunction<LogQuery, List<ServiceSpec>, Future<Response>> reader,
-      Supplier<Map<GroupName, List<ServiceSpec>>> current) {
-    this.reader = reader;
+  public LogsHandler(Self self, Examiner examiner, ServiceUpdates current, Jobs jobs) {
+    this.self = self;
+    this.examiner = examiner;
     this.current = current;
+    this.running = new JobReplies(jobs, MAX_AT_ONCE, "too many logs are being read at once");
   }
 
   @Override
@@ -89,13 +75,14 @@ public final class LogsHandler implements RequestHandler {
 
   @Override
   public void handle(Request request, Moment deadline, Moment now, Reply reply) {
-    if (running.size() >= MAX_AT_ONCE) {
-      reply.with(Response.refused(Refusal.OVERLOADED, "too many logs are being read at once"));
-      return;
-    }
+
     try {
       LogQuery query = DefinitionJson.read(LogQuery.class, request.argument());
-      running.add(new Reading(reader.apply(query, services(query)), reply));
+      NodeName node = self.settings().name();
+      running.<Response>answer(
+          reply,
+          job -> examiner.readLogs(job, self.configuration(), node, query, services(query)),
+          lines -> lines);
     } catch (MalformedResponse e) {
       reply.with(Response.refused(Refusal.FAILED, String.valueOf(e.getMessage())));
     }
@@ -103,7 +90,7 @@ public final class LogsHandler implements RequestHandler {
 
   private List<ServiceSpec> services(LogQuery query) {
     // After a handover, the first scan of a folder is no event.
-    current.get().forEach(this::found);
+    current.groups(_ -> true).forEach(group -> found(group, current.services(group)));
     return seen.entrySet().stream()
         .filter(each -> query.group() == null || each.getKey().group().text().equals(query.group()))
         .map(Map.Entry::getValue)
@@ -117,28 +104,7 @@ public final class LogsHandler implements RequestHandler {
   }
 
   @Override
-  public void step(Moment now) {
-    for (Reading each : List.copyOf(running)) {
-      Future<Response> task = each.task();
-      if (task.isDone()) {
-        running.remove(each);
-        each.reply()
-            .with(
-                task.state() == Future.State.SUCCESS
-                    ? task.resultNow()
-                    : Response.refused(Refusal.FAILED, "reading failed: " + task.exceptionNow()));
-      }
-    }
-  }
-
-  @Override
-  public Moment nextWake(Moment now, Moment atLatest) {
-    return running.isEmpty() ? atLatest : atLatest.min(now.plus(POLL));
-  }
-
-  @Override
   public void close() {
-    running.forEach(each -> each.reply().with(Outcomes.stopping()));
-    running.clear();
+    running.close(Outcomes.stopping());
   }
 }

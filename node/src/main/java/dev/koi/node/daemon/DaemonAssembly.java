@@ -449,11 +449,11 @@ final class DaemonAssembly {
     components.register(handover);
     components.register(new TakeoverResult(self, ports.handovers(), state, runner, diary));
     if (examiner != null) {
-      components.register(new LogsHandler(self, examiner, updates));
+      components.register(new LogsHandler(self, examiner, updates, jobs));
       components.register(
           new DoctorHandler(
-              cluster, faults, links, post, ports.clock(), examiner, delays, updates));
-      components.register(new AlertTestHandler(self, examiner));
+              cluster, faults, links, post, ports.clock(), examiner, jobs, delays, updates));
+      components.register(new AlertTestHandler(self, examiner, jobs));
     }
     components.register(new ProbeMonitor(cluster, groupProbes));
     components.register(new DrillTimer(cluster, groupProbes, calls, ports.clock()));

@@ -13,20 +13,24 @@ import dev.koi.node.install.ServiceLogs;
 import dev.koi.node.metrics.Scrapes;
 import dev.koi.node.notify.DeliveryFailures;
 import dev.koi.node.notify.TestAlert;
+import dev.koi.node.port.Event;
 import dev.koi.node.port.Examiner;
+import dev.koi.node.port.Job;
 import dev.koi.node.real.BackgroundThreads;
 import dev.koi.services.template.InstalledServices;
 import dev.koi.wire.api.AlertTestView;
+import dev.koi.wire.api.DefinitionJson;
 import dev.koi.wire.api.LogQuery;
 import dev.koi.wire.api.NodeFacts.Measurement;
 import dev.koi.wire.api.NodeSetup;
+import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Response;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Future;
-import java.util.concurrent.FutureTask;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Runs each measurement and test on a thread of its own, without real-time priority. */
@@ -34,21 +38,25 @@ final class RealExaminer implements Examiner {
 
   private final DeliveryFailures deliveries;
   private final Scrapes scrapes;
+  private final Consumer<Event> inbox;
 
-  RealExaminer(DeliveryFailures deliveries, Scrapes scrapes) {
+  RealExaminer(DeliveryFailures deliveries, Scrapes scrapes, Consumer<Event> inbox) {
+    this.inbox = inbox;
     this.deliveries = deliveries;
     this.scrapes = scrapes;
   }
 
   @Override
-  public Future<Measurement> start(
+  public void measure(
+      Job<Measured> job,
       Configuration configuration,
       NodeName node,
       Map<GroupName, Map<ServiceName, List<Lack>>> lacks) {
-    return run(
+    Callable<Measurement> work =
         () ->
             MachineCheck.measure(configuration, node)
-                .with(deliveries.list(), setup(configuration, node, lacks)));
+                .with(deliveries.list(), setup(configuration, node, lacks));
+    run(job, () -> new Measured(work.call(), ""), why -> new Measured(null, why));
   }
 
   private @Nullable NodeSetup setup(
@@ -75,22 +83,31 @@ final class RealExaminer implements Examiner {
   }
 
   @Override
-  public Future<AlertTestView> testAlerts(Configuration configuration, NodeName node) {
-    return run(() -> TestAlert.send(configuration, node.text(), scrapes));
+  public void testAlerts(Job<Response> job, Configuration configuration, NodeName node) {
+    Callable<AlertTestView> work = () -> TestAlert.send(configuration, node.text(), scrapes);
+    run(
+        job,
+        () -> Response.done(DefinitionJson.pack(AlertTestView.class, work.call())),
+        why -> Response.refused(Refusal.FAILED, "the test failed: " + why));
   }
 
   @Override
-  public Future<Response> readLogs(
-      Configuration configuration, NodeName node, LogQuery query, List<ServiceSpec> services) {
-    return run(
-        () ->
-            new ServiceLogs(node.text(), query)
-                .read(services, Logging.fileOf(configuration, node)));
+  public void readLogs(
+      Job<Response> job,
+      Configuration configuration,
+      NodeName node,
+      LogQuery query,
+      List<ServiceSpec> services) {
+    ServiceLogs logs = new ServiceLogs(node.text(), query);
+    run(
+        job,
+        () -> logs.read(services, Logging.fileOf(configuration, node)),
+        why -> Response.refused(Refusal.FAILED, "reading failed: " + why));
   }
 
-  private static <T> Future<T> run(Callable<T> work) {
-    FutureTask<T> task = new FutureTask<>(work);
-    new BackgroundThreads("koi-doctor").newThread(task).start();
-    return task;
+  private <R> void run(Job<R> job, Callable<R> work, Function<String, R> failure) {
+    new BackgroundThreads("koi-doctor")
+        .newThread(() -> inbox.accept(job.run(work, failure)))
+        .start();
   }
 }

@@ -75,7 +75,7 @@ final class Residence {
     this.mailbox = mailbox;
     this.files = files;
     this.journal = journal;
-    RealExaminer examiner = new RealExaminer(deliveries, scrapes);
+    RealExaminer examiner = new RealExaminer(deliveries, scrapes, mailbox);
     this.outside = new House.Outside(mailbox, files, journal, systemd, measurements, examiner, hosted);
   }
 
