@@ -13,15 +13,12 @@ import dev.koi.core.raft.MembersChange;
 import dev.koi.core.recovery.StoreTakeover;
 import dev.koi.core.store.Command;
 import dev.koi.core.store.Outcome;
-import dev.koi.core.store.Store;
 import dev.koi.core.time.Moment;
 import dev.koi.node.consensus.Fate;
 import dev.koi.node.events.Diary;
 import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.quorum.raft.Member;
 import dev.koi.node.status.ClusterView;
-import dev.koi.wire.store.Proposal;
-import dev.koi.wire.store.ProposalCodec;
 import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -160,9 +157,7 @@ final class MemberAdmission {
 
   /** Writes one of koi's own keys. {@code then} is told whether it is known to be committed. */
   static void write(KeyValueStore member, Command command, Consumer<Boolean> then) {
-    Proposal proposal = new Proposal.OfStore(new Store.Request(member.drawn(), 1, command));
-    member.write(
-        ProposalCodec.encode(proposal),
-        fate -> then.accept(fate instanceof Fate.Done<Outcome>(Outcome.Done _)));
+    member.writeOwn(
+        command, fate -> then.accept(fate instanceof Fate.Done<Outcome>(Outcome.Done _)));
   }
 }

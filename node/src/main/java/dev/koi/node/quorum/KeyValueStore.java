@@ -4,11 +4,14 @@ import dev.koi.core.collect.Bytes;
 import dev.koi.core.join.JoinRecords;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.store.Command;
 import dev.koi.core.store.Outcome;
 import dev.koi.core.store.Store;
 import dev.koi.core.time.Moment;
 import dev.koi.node.consensus.Fate;
 import dev.koi.node.consensus.ReplicatedState;
+import dev.koi.wire.store.Proposal;
+import dev.koi.wire.store.ProposalCodec;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -47,6 +50,11 @@ public interface KeyValueStore {
 
   /** Proposes an encoded {@link dev.koi.wire.store.Proposal}; {@code then} is called once. */
   void write(Bytes command, Consumer<Fate<Outcome>> then);
+
+  /** Proposes a change of koi's own keys. */
+  default void writeOwn(Command command, Consumer<Fate<Outcome>> then) {
+    write(ProposalCodec.encode(new Proposal.OfStore(new Store.Request(drawn(), 1, command))), then);
+  }
 
   /**
    * A linearizable read: done when a round that was sent after this call has confirmed that this

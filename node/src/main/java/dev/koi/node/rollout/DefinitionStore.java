@@ -10,12 +10,9 @@ import dev.koi.core.store.Weight;
 import dev.koi.core.time.Moment;
 import dev.koi.node.consensus.Fate;
 import dev.koi.node.quorum.KeyValueStore;
+import dev.koi.node.quorum.StoredValue;
 import dev.koi.services.definition.DefinitionKeys;
 import dev.koi.wire.api.Bundle;
-import dev.koi.wire.api.DefinitionJson;
-import dev.koi.wire.api.MalformedResponse;
-import dev.koi.wire.store.Proposal;
-import dev.koi.wire.store.ProposalCodec;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,41 +29,31 @@ final class DefinitionStore {
 
   private final KeyValueStore store;
 
-  private Store.@Nullable Item parsed;
-  private DefinitionLog log = DefinitionLog.EMPTY;
-  private @Nullable String damage;
+  private final StoredValue<DefinitionLog> log;
   private boolean writing;
   private boolean failed;
   private @Nullable Moment pausedUntil;
-  private boolean collected;
+
+  /** The revision of the log at which no piece was left to remove; -1 after a write. */
+  private long collected = -1;
 
   DefinitionStore(KeyValueStore store) {
     this.store = store;
+    this.log = value(DefinitionKeys.LOG, DefinitionLog.class);
+  }
+
+  <T> StoredValue<T> value(Key key, Class<T> type) {
+    return new StoredValue<>(() -> store, key, type);
   }
 
   /** As of the last entry that is applied. */
   DefinitionLog log() {
-    Store.Item item = keys().get(DefinitionKeys.LOG);
-    if (!Objects.equals(item, parsed)) {
-      parsed = item;
-      collected = false;
-      damage = null;
-      try {
-        log =
-            item == null
-                ? DefinitionLog.EMPTY
-                : DefinitionJson.read(DefinitionLog.class, item.value());
-      } catch (MalformedResponse e) {
-        log = DefinitionLog.EMPTY;
-        damage = "the key " + DefinitionKeys.LOG + " cannot be read: " + e.getMessage();
-      }
-    }
-    return log;
+    return Objects.requireNonNullElse(log.get(), DefinitionLog.EMPTY);
   }
 
   /** Why the log counts as empty although there is one; null if it does not. */
   @Nullable String damage() {
-    return damage;
+    return log.damage();
   }
 
   /** What is stored of it; a node finds out if that is damaged. */
@@ -117,14 +104,12 @@ final class DefinitionStore {
 
   /** Replaces the log that {@link #log} has returned last, unless another has replaced it since. */
   void replace(DefinitionLog next, Runnable done, Consumer<String> rejected) {
-    long revision = parsed == null ? 0 : parsed.revision();
-    String value = DefinitionJson.write(DefinitionLog.class, next);
-    write(new Command.Swap(DefinitionKeys.LOG, revision, value), done, rejected);
+    write(log.replacedBy(next), done, rejected);
   }
 
   /** Removes one piece that no revision refers to, if there is one. */
   void collectGarbage() {
-    if (collected || damage != null) {
+    if (collected == log.revision() || damage() != null) {
       return;
     }
     Set<String> used = log().revisions().stream().map(Revision::bundle).collect(Collectors.toSet());
@@ -132,7 +117,7 @@ final class DefinitionStore {
     while (key != null && used.contains(DefinitionKeys.bundleOf(key))) {
       key = keys().nextKey(DefinitionKeys.BUNDLES, key);
     }
-    collected = key == null;
+    collected = key == null ? log.revision() : -1;
     if (key != null) {
       write(new Command.Unset(key), () -> {}, _ -> {});
     }
@@ -149,10 +134,9 @@ final class DefinitionStore {
 
   void write(Command command, Runnable done, Consumer<String> rejected) {
     writing = true;
-    collected = false;
-    Proposal proposal = new Proposal.OfStore(new Store.Request(store.drawn(), 1, command));
-    store.write(
-        ProposalCodec.encode(proposal),
+    collected = -1;
+    store.writeOwn(
+        command,
         fate -> {
           writing = false;
           failed = true;

@@ -10,12 +10,11 @@ import dev.koi.core.rollout.Operation;
 import dev.koi.core.rollout.Rollout;
 import dev.koi.core.store.Command;
 import dev.koi.core.store.Key;
-import dev.koi.core.store.Store;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.Diary;
+import dev.koi.node.quorum.StoredValue;
 import dev.koi.services.definition.DrillKeys;
 import dev.koi.wire.api.DefinitionJson;
-import dev.koi.wire.api.MalformedResponse;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,11 +27,9 @@ final class DrillArchive {
   /** Of each group. */
   private static final int MAX_RECORDS = 200;
 
-  private record Parsed(Store.Item item, DrillProofs proofs) {}
-
   private final DefinitionStore store;
   private final Diary diary;
-  private final Map<GroupName, Parsed> parsed = new HashMap<>();
+  private final Map<GroupName, StoredValue<DrillProofs>> stored = new HashMap<>();
 
   /** The drill whose results the store has refused. */
   private long refused;
@@ -51,16 +48,14 @@ final class DrillArchive {
   }
 
   DrillProofs proofs(GroupName group) {
-    Store.Item item = store.item(DrillKeys.proofs(group));
-    if (item == null) {
-      return DrillProofs.NONE;
+    StoredValue<DrillProofs> value =
+        stored.computeIfAbsent(group, _ -> store.value(DrillKeys.proofs(group), DrillProofs.class));
+    long before = value.revision();
+    DrillProofs proofs = value.get();
+    if (value.damage() != null && value.revision() != before) {
+      diary.warn("The next drill replaces its proofs, since " + value.damage());
     }
-    Parsed known = parsed.get(group);
-    if (known == null || !known.item().equals(item)) {
-      known = new Parsed(item, read(group, item));
-      parsed.put(group, known);
-    }
-    return known.proofs();
+    return Objects.requireNonNullElse(proofs, DrillProofs.NONE);
   }
 
   /** With the failovers of a drill that only restores by now, which can take hours. */
@@ -71,17 +66,6 @@ final class DrillArchive {
     return drill == null || !drill.hasEndedFailovers()
         ? proofs(group)
         : proofs(group).with(drill.results());
-  }
-
-  private DrillProofs read(GroupName group, Store.Item item) {
-    try {
-      return DefinitionJson.read(DrillProofs.class, item.value());
-    } catch (MalformedResponse e) {
-      diary.warn(
-          "The key %s cannot be read, and the next drill replaces it: %s"
-              .formatted(DrillKeys.proofs(group), e.getMessage()));
-      return DrillProofs.NONE;
-    }
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.problem.Finding;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.problem.Severity;
+import dev.koi.core.store.Outcome;
 import dev.koi.core.time.Moment;
 import dev.koi.core.tls.Authority;
 import dev.koi.core.tls.TlsOrder;
@@ -13,11 +14,13 @@ import dev.koi.core.tls.TlsStages;
 import dev.koi.core.tls.TlsState;
 import dev.koi.node.admin.RequestHandler;
 import dev.koi.node.base.Jobs;
+import dev.koi.node.consensus.Fate;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Certificates;
 import dev.koi.node.port.Job;
 import dev.koi.node.port.Ports;
 import dev.koi.node.quorum.KeyValueStore;
+import dev.koi.node.quorum.StoredValue;
 import dev.koi.node.status.ClusterView;
 import dev.koi.node.status.Reply;
 import dev.koi.wire.api.Command;
@@ -49,7 +52,8 @@ public final class AuthorityHandler implements RequestHandler {
   private static final Duration WARNING_BEFORE_END = Duration.ofDays(30);
 
   private final ClusterView cluster;
-  private final AuthorityStore store;
+  private final Supplier<@Nullable KeyValueStore> replica;
+  private final StoredValue<TlsState> stored;
   private final Ports ports;
   private final Jobs jobs;
   private final Diary diary;
@@ -71,7 +75,8 @@ public final class AuthorityHandler implements RequestHandler {
       Diary diary) {
     this.jobs = jobs;
     this.cluster = cluster;
-    this.store = new AuthorityStore(replica);
+    this.replica = replica;
+    this.stored = new StoredValue<>(replica, TlsState.KEY, TlsState.class);
     this.ports = ports;
     this.diary = diary;
     this.retry = cluster.self().began();
@@ -84,14 +89,14 @@ public final class AuthorityHandler implements RequestHandler {
 
   /** That of this node's replica of the store; 0 if it has none. */
   public long storedVersion() {
-    TlsState state = store.state();
+    TlsState state = stored.get();
     return state == null ? 0 : state.version();
   }
 
   @Override
   public void handle(Request request, Moment deadline, Moment now, Reply reply)
       throws MalformedResponse {
-    if (!store.exists() || ports.files().certificates() == null) {
+    if (replica.get() == null || ports.files().certificates() == null) {
       reply.with(
           Response.refused(
               Refusal.NO_STORE,
@@ -100,7 +105,7 @@ public final class AuthorityHandler implements RequestHandler {
       reply.with(
           Response.refused(
               Refusal.NOT_ELIGIBLE, "an authority needs `koi upgrade finalize` first"));
-    } else if (!store.leads()) {
+    } else if (!leads()) {
       reply.again();
     } else if (request.command() == Command.TLS_REPORT) {
       reported(DefinitionJson.read(TlsReport.class, request.argument()), now, reply);
@@ -114,6 +119,22 @@ public final class AuthorityHandler implements RequestHandler {
     return reports;
   }
 
+  /** Whether this node leads, and has applied all that earlier leaders have written. */
+  private boolean leads() {
+    KeyValueStore store = replica.get();
+    return store != null && store.leads();
+  }
+
+  private static @Nullable String whyFailed(Fate<Outcome> fate) {
+    return switch (fate) {
+      case Fate.Done<Outcome>(Outcome.Done _) -> null;
+      case Fate.Done<Outcome>(Outcome.Refused refused) -> refused.what();
+      case Fate.Rejected<Outcome>(String why) -> why;
+      case Fate.Refused<Outcome> _, Fate.Unsure<Outcome> _, Fate.Busy<Outcome> _ ->
+          "the store has not confirmed the write";
+    };
+  }
+
   private boolean isBusy() {
     return writing || working;
   }
@@ -125,19 +146,19 @@ public final class AuthorityHandler implements RequestHandler {
       return;
     }
     reports(now).put(sender, report);
-    TlsState state = store.state();
+    TlsState state = stored.get();
     if (!isBusy() && !now.isBefore(retry)) {
       TlsState newer = report.newer();
       if (newer != null && newer.version() > storedVersion()) {
         write(newer, "took the later authority of " + sender.card().name(), this::ended);
       } else if (state != null) {
         advance(state, now);
-      } else if (report.version() == 0 && !report.servers().isEmpty() && store.damage() == null) {
+      } else if (report.version() == 0 && !report.servers().isEmpty() && stored.damage() == null) {
         create(
             first -> change(TlsState.of(first), "created the authority", this::ended), this::ended);
       }
     }
-    String obstacle = store.damage() == null ? failure : store.damage();
+    String obstacle = stored.damage() == null ? failure : stored.damage();
     if (state == null && obstacle != null) {
       String leader = cluster.self().settings().name().text();
       reply.with(Response.refused(Refusal.FAILED, "on the leader " + leader + ", " + obstacle));
@@ -177,7 +198,7 @@ public final class AuthorityHandler implements RequestHandler {
   }
 
   private void ordered(TlsOrder order, @Nullable String by, Moment now, Reply reply) {
-    TlsState state = store.state();
+    TlsState state = stored.get();
     String refusal = order.refusal(state);
     Consumer<@Nullable String> answer =
         why -> reply.with(why == null ? progress(now) : Response.refused(Refusal.FAILED, why));
@@ -213,7 +234,7 @@ public final class AuthorityHandler implements RequestHandler {
   }
 
   private Response progress(Moment now) {
-    TlsState state = store.state();
+    TlsState state = stored.get();
     TlsOrder.Progress progress =
         state == null
             ? new TlsOrder.Progress(null, true, List.of())
@@ -223,13 +244,13 @@ public final class AuthorityHandler implements RequestHandler {
   }
 
   private void create(Consumer<Authority> then, Consumer<@Nullable String> failed) {
-    TlsState before = store.state();
+    TlsState before = stored.get();
     run(
         Objects.requireNonNull(ports.files().certificates())::createAuthority,
         result -> {
           if (!(result instanceof Certificates.Created(Authority authority))) {
             failed.accept(((Certificates.Failed) result).why());
-          } else if (store.leads() && Objects.equals(before, store.state())) {
+          } else if (leads() && Objects.equals(before, stored.get())) {
             then.accept(authority);
           } else {
             failed.accept("the leader has changed meanwhile; try again");
@@ -238,7 +259,7 @@ public final class AuthorityHandler implements RequestHandler {
   }
 
   private void change(TlsState next, String what, Consumer<@Nullable String> then) {
-    if (next.equals(store.state())) {
+    if (next.equals(stored.get())) {
       then.accept(null);
     } else {
       write(next.changedAt(ports.clock().wall().getEpochSecond()), what, then);
@@ -247,15 +268,17 @@ public final class AuthorityHandler implements RequestHandler {
 
   private void write(TlsState next, String what, Consumer<@Nullable String> then) {
     writing = true;
-    store.replace(
-        next,
-        why -> {
-          writing = false;
-          if (why == null) {
-            diary.info("TLS: " + what);
-          }
-          then.accept(why);
-        });
+    Objects.requireNonNull(replica.get())
+        .writeOwn(
+            stored.replacedBy(next),
+            fate -> {
+              String why = whyFailed(fate);
+              writing = false;
+              if (why == null) {
+                diary.info("TLS: " + what);
+              }
+              then.accept(why);
+            });
   }
 
   private void run(Consumer<Job<Certificates.Result>> work, Consumer<Certificates.Result> then) {
@@ -270,7 +293,7 @@ public final class AuthorityHandler implements RequestHandler {
 
   @Override
   public void step(Moment now) {
-    if (!store.leads()) {
+    if (!leads()) {
       reports = null;
       sealedUnder = null;
       return;
@@ -278,7 +301,7 @@ public final class AuthorityHandler implements RequestHandler {
     String keyFile = cluster.self().settings().keys().keyFile();
     if (keyFile != null && !keyFile.equals(sealedUnder) && !isBusy() && !now.isBefore(retry)) {
       sealedUnder = keyFile;
-      TlsState state = store.state();
+      TlsState state = stored.get();
       Certificates port = ports.files().certificates();
       if (state != null && port != null) {
         reseal(port, state);
@@ -293,7 +316,7 @@ public final class AuthorityHandler implements RequestHandler {
         result -> {
           if (!(result instanceof Certificates.Resealed(TlsState next))) {
             ended(((Certificates.Failed) result).why());
-          } else if (store.leads() && state.equals(store.state())) {
+          } else if (leads() && state.equals(stored.get())) {
             // Without the time: a restored state must not outrank the nodes' later one.
             if (!next.equals(state)) {
               write(
@@ -313,7 +336,7 @@ public final class AuthorityHandler implements RequestHandler {
   /** What the user has to do about the authority. Only the leader says it. */
   @Override
   public List<Finding> findings() {
-    TlsState state = store.leads() ? store.state() : null;
+    TlsState state = leads() ? stored.get() : null;
     if (state == null) {
       return List.of();
     }
