@@ -6,9 +6,9 @@ import static java.util.concurrent.TimeUnit.SECONDS;
 
 import dev.koi.config.EtcdConfig;
 import dev.koi.core.etcd.EtcdFailure;
+import dev.koi.node.os.BackgroundThreads;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
-import dev.koi.node.real.BackgroundThreads;
 import dev.koi.node.real.EtcdClient;
 import io.grpc.Deadline;
 import io.netty.channel.EventLoop;

@@ -1,5 +1,6 @@
 package dev.koi.house;
 
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static java.util.Map.entry;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -53,8 +54,8 @@ class DaemonLayersTest {
   /** These do I/O, and no layer may use them: the simulation replaces them. */
   private static final Set<String> ADAPTERS =
       Set.of(
-          "api", "guard", "http", "install", "journal", "log", "metrics", "notify", "real", "start",
-          "systemd");
+          "api", "guard", "http", "install", "journal", "log", "metrics", "notify", "os", "real",
+          "start", "systemd");
 
   private static final JavaClasses NODE = CompiledClasses.of("node");
 
@@ -67,6 +68,11 @@ class DaemonLayersTest {
             .map(Dependency::getDescription)
             .toList();
     assertThat(violations).isEmpty();
+  }
+
+  @Test
+  void noPackagesFormACycle() {
+    slices().matching(ROOT + "(**)").should().beFreeOfCycles().check(NODE);
   }
 
   @Test

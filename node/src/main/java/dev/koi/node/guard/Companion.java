@@ -1,7 +1,6 @@
 package dev.koi.node.guard;
 
-import dev.koi.node.real.UserLocale;
-import dev.koi.node.systemd.Systemd;
+import dev.koi.node.os.UserLocale;
 import dev.koi.services.DriverFolder;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -54,6 +53,9 @@ public final class Companion {
   /** The path by which bin/koinode was started. Scripts do not inherit it. */
   public static final String PROGRAM_VARIABLE = "KOI_STARTED_AS";
 
+  /** Names the socket of systemd, which no child of the daemon may use. */
+  public static final String NOTIFY_VARIABLE = "NOTIFY_SOCKET";
+
   /** Never written: it ends the writer. */
   private static final Frame END = new Frame('.', 0, new byte[0]);
 
@@ -100,7 +102,7 @@ public final class Companion {
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(complaints.toFile());
     UserLocale.restore(builder.environment());
     DriverFolder.addTo(builder.environment());
-    builder.environment().remove(Systemd.SOCKET_VARIABLE);
+    builder.environment().remove(NOTIFY_VARIABLE);
     builder.environment().remove(PROGRAM_VARIABLE);
     builder.environment().putAll(plan.environment);
     Process process;

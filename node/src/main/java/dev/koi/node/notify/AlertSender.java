@@ -1,7 +1,7 @@
 package dev.koi.node.notify;
 
+import dev.koi.node.os.BackgroundThreads;
 import dev.koi.node.port.Journal;
-import dev.koi.node.real.BackgroundThreads;
 import dev.koi.wire.api.JsonObjects;
 import dev.koi.wire.api.MalformedRequest;
 import java.io.IOException;

@@ -2,8 +2,8 @@ package dev.koi.node.notify;
 
 import dev.koi.config.Durations;
 import dev.koi.config.text.ControlCharacters;
-import dev.koi.node.real.UserLocale;
-import dev.koi.node.systemd.Systemd;
+import dev.koi.node.guard.Companion;
+import dev.koi.node.os.UserLocale;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.EventView;
 import java.io.IOException;
@@ -75,7 +75,7 @@ record Hook(Path file) implements Receiver {
             .redirectErrorStream(true);
     Map<String, String> environment = builder.environment();
     UserLocale.restore(environment);
-    environment.remove(Systemd.SOCKET_VARIABLE);
+    environment.remove(Companion.NOTIFY_VARIABLE);
     environment.put("KOI_EVENT_ID", event.id());
     environment.put("KOI_EVENT", event.what());
     environment.put("KOI_GROUP", Objects.requireNonNullElse(event.group(), ""));

@@ -5,7 +5,7 @@ import dev.koi.config.Durations;
 import dev.koi.config.NotifyConfig;
 import dev.koi.node.log.Words;
 import dev.koi.node.metrics.Scrapes;
-import dev.koi.node.real.BackgroundThreads;
+import dev.koi.node.os.BackgroundThreads;
 import dev.koi.wire.api.AlertTestView;
 import dev.koi.wire.api.AlertTestView.Attempt;
 import dev.koi.wire.api.EventView;

@@ -2,6 +2,7 @@ package dev.koi.node.real;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
+import dev.koi.node.os.BackgroundThreads;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

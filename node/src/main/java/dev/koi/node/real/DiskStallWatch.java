@@ -1,5 +1,7 @@
 package dev.koi.node.real;
 
+import dev.koi.node.os.BackgroundThreads;
+import dev.koi.node.os.DiskSleep;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts.Launch;
 import java.io.File;

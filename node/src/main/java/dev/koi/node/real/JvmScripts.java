@@ -3,13 +3,14 @@ package dev.koi.node.real;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
+import dev.koi.node.guard.Companion;
+import dev.koi.node.os.UserLocale;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
-import dev.koi.node.systemd.Systemd;
 import dev.koi.services.Defect;
+import dev.koi.services.DriverFolder;
 import dev.koi.services.ScriptHeader;
 import dev.koi.services.definition.Redaction;
-import dev.koi.services.DriverFolder;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
@@ -113,7 +114,7 @@ public final class JvmScripts implements Scripts, AutoCloseable {
             .redirectErrorStream(true);
     UserLocale.restore(script.environment());
     DriverFolder.addTo(script.environment());
-    script.environment().remove(Systemd.SOCKET_VARIABLE);
+    script.environment().remove(Companion.NOTIFY_VARIABLE);
     script.environment().putAll(launch.environment());
     return ProcessBuilder.startPipeline(List.of(script, new ProcessBuilder("setsid", "cat")));
   }

@@ -1,5 +1,6 @@
 package dev.koi.node.real;
 
+import dev.koi.node.os.BackgroundThreads;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;

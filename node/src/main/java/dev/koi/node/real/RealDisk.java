@@ -1,5 +1,6 @@
 package dev.koi.node.real;
 
+import dev.koi.node.os.BackgroundThreads;
 import dev.koi.node.port.Disk;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.HistoryFile;

@@ -1,7 +1,7 @@
 package dev.koi.node.start;
 
 import dev.koi.core.handover.HandoverState;
-import dev.koi.node.real.UserLocale;
+import dev.koi.node.os.UserLocale;
 import java.io.IOException;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;

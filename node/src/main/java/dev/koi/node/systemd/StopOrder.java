@@ -1,5 +1,6 @@
 package dev.koi.node.systemd;
 
+import dev.koi.node.guard.Companion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
@@ -53,7 +54,7 @@ final class StopOrder {
             pid,
             unit);
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().remove(Systemd.SOCKET_VARIABLE);
+    builder.environment().remove(Companion.NOTIFY_VARIABLE);
     try {
       Process process = builder.start();
       String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -7,6 +7,7 @@ import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import dev.koi.node.daemon.Daemon;
 import dev.koi.node.daemon.Inspection;
+import dev.koi.node.guard.Companion;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Journal;
 import java.io.IOException;
@@ -23,9 +24,6 @@ import org.jspecify.annotations.Nullable;
  * happens in other threads.
  */
 public final class Systemd implements AutoCloseable {
-
-  /** Scripts must not inherit it: their services would report to koinode's unit. */
-  public static final String SOCKET_VARIABLE = "NOTIFY_SOCKET";
 
   private static final Duration STATUS_INTERVAL = Duration.ofSeconds(1);
 
@@ -52,7 +50,7 @@ public final class Systemd implements AutoCloseable {
 
   /** Null unless systemd waits for notifications of this process. */
   public static @Nullable Systemd connect(Journal journal, Supplier<Configuration> configuration) {
-    String socket = System.getenv(SOCKET_VARIABLE);
+    String socket = System.getenv(Companion.NOTIFY_VARIABLE);
     return socket == null || socket.isEmpty() ? null : new Systemd(socket, journal, configuration);
   }
 

@@ -1,4 +1,4 @@
-package dev.koi.node.real;
+package dev.koi.node.os;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

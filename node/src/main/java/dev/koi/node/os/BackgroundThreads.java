@@ -1,4 +1,4 @@
-package dev.koi.node.real;
+package dev.koi.node.os;
 
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;

@@ -1,4 +1,4 @@
-package dev.koi.node.real;
+package dev.koi.node.os;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
