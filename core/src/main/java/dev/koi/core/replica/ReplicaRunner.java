@@ -45,21 +45,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaRunner {
 
-  private static final Duration LONGEST_FINAL_WAIT = Duration.ofSeconds(2);
   private static final Duration LONGEST_SYNC_WAIT = Duration.ofSeconds(5);
   private static final Duration LONGEST_FOLLOW_WAIT = Duration.ofSeconds(15);
-
-  /**
-   * How much longer than its lag is known a standby may serve reads while it follows a master anew.
-   */
-  private static final Duration READ_GRACE = Duration.ofSeconds(5);
-
-  /**
-   * When a standby's status runs after the assignment has begun to name it. Writes may wait until
-   * that script finds that the master counts on it, and the master's {@code sync} comes first.
-   */
-  private static final List<Duration> CHECKS_WHEN_NAMED =
-      List.of(Duration.ofMillis(100), Duration.ofMillis(300));
 
   private final GroupName group;
   private final Replica self;
@@ -69,57 +56,26 @@ public final class ReplicaRunner {
   private final LagMeter lag = new LagMeter();
   private final MasterContact contact = new MasterContact();
   private final LocalData data;
-  private final RetryTimer finals = new RetryTimer();
-  private final RetryTimer follows = new RetryTimer();
+  private final StandbyRole standby;
+  private final MonitorSchedule monitors = new MonitorSchedule();
+  private final FinalCalls finals = new FinalCalls();
+  private final ReadPermit reads = new ReadPermit();
   private final RetryTimer syncs = new RetryTimer();
-  private final RetryTimer monitors = new RetryTimer();
-  private final RetryTimer requests = new RetryTimer();
-  private final List<Moment> statusChecks = new ArrayList<>();
+  private final WakeTime wake = new WakeTime();
   private final Map<ReplicaAction, ServiceProblem> failures = new EnumMap<>(ReplicaAction.class);
 
   private @Nullable ReplicaConditions at;
   private Stage stage = Stage.DOWN;
-  private boolean busy;
+
   private boolean suspended;
-
-  /** From when a {@code status} brings the next monitoring call forward; null if it does not. */
-  private @Nullable Moment earliestMonitor;
-
-  /** Whether the monitoring call began with a {@code status}, so that the next one can too. */
-  private boolean monitorsWithStatus;
-
-  private @Nullable Moment wake;
 
   /** From the grant until the final call after the demotion; null on a standby. */
   private @Nullable MasterRole master;
 
   private @Nullable Long monitoredUnder;
 
-  /** The latest epoch that is known to have ended. */
-  private Epoch ended = Epoch.NONE;
-
-  private @Nullable FinalAnswer answer;
-  private boolean answeredWiped;
-
-  /** What the service has done and not undone since; null if it follows nobody. */
-  private ReplicaTask.@Nullable Follow following;
-
   private Epoch seenEpoch = Epoch.NONE;
   private @Nullable ReplicaSet seenSet;
-
-  /** Until when it may serve reads without a known lag; null if it may not. */
-  private @Nullable Moment readsUntil;
-
-  /** Of the request for the master's position. It is new after each {@code follow}. */
-  private long nonce;
-
-  private boolean masterAnswered;
-
-  /**
-   * Whether the service was started after the last {@code follow}. That call may have stopped it,
-   * so its error stays until the next one begins.
-   */
-  private boolean startedSinceFollow;
 
   /**
    * A runner that has run nothing yet.
@@ -131,7 +87,7 @@ public final class ReplicaRunner {
     this.group = group;
     this.self = self;
     this.data = new LocalData(record);
-    this.nonce = nonce;
+    this.standby = new StandbyRole(nonce);
   }
 
   // Inputs. Each is followed by a step.
@@ -165,11 +121,11 @@ public final class ReplicaRunner {
   public boolean replied(Message.PositionReply reply) {
     if (reply.nonce() == LagMeter.NONCE) {
       lag.masterIsAt(reply.position());
-      if (following != null && at != null) {
-        contact.masterIsAt(following.master().name(), reply.position(), at.wall().seconds());
+      if (standby.following != null && at != null) {
+        contact.masterIsAt(
+            standby.following.master().name(), reply.position(), at.wall().seconds());
       }
-    } else if (following != null && reply.nonce() == nonce && !masterAnswered) {
-      masterAnswered = true;
+    } else if (standby.takes(reply)) {
       data.record(data.record().masterIsAt(reply.position()));
     }
     return reply.nonce() != LagMeter.NONCE;
@@ -192,7 +148,7 @@ public final class ReplicaRunner {
     // What a script's end has asked for comes first: it changes the conditions.
     if (outputs.isEmpty()) {
       at = next;
-      wake = null;
+      wake.clear();
       if (!next.goal().isSuspended()) {
         decide(next, now);
         backups.step(isMaster(next) && next.mayRun() ? next.service() : null, next.wall(), now);
@@ -210,7 +166,7 @@ public final class ReplicaRunner {
       slot.interrupt(now);
       forgetService(now);
       master = null;
-      answer = null;
+      finals.answer = null;
       failures.clear();
       return;
     }
@@ -233,8 +189,14 @@ public final class ReplicaRunner {
     if (task != null && slot.task() == null) {
       launch(service, task, now);
     }
-    askMaster(now);
-    checkStatus(service, now);
+    // A replica that has lost data counts again once it has reached what the master held after the
+    // loss.
+    if (data.record().isWipedAt(data.position())) {
+      standby.askMaster(group, wake, now).ifPresent(outputs::add);
+    }
+    if (standby.isStatusDue(wake, now) && service.settings().has(ReplicaAction.SYNC)) {
+      outputs.add(new ReplicaOutput.StatusDue(service.spec().name()));
+    }
   }
 
   // What has changed.
@@ -244,32 +206,23 @@ public final class ReplicaRunner {
     if (service.stage() != stage && (restarted || service.stage() == Stage.DEMOTING)) {
       forgetService(now);
     }
-    if (service.busy()
-        && !busy
-        && service.stage() == stage
-        && earliestMonitor != null
-        && !now.isBefore(earliestMonitor)) {
-      // Daemon, driver and server then wake once for `status` and `position`.
-      monitorsWithStatus = true;
-      monitors.waitFor(now, Duration.ZERO);
-    }
-    busy = service.busy();
+    monitors.observe(service, stage, now);
     stage = service.stage();
     if (service.starting()) {
       failures.remove(ReplicaAction.POSITION);
-      startedSinceFollow = true;
+      standby.startedSinceFollow = true;
     }
-    if (following != null && stage == Stage.NOT_READY) {
+    if (standby.following != null && stage == Stage.NOT_READY) {
       log(
           false,
           service.spec().name() + " says that it does not replicate (status 93): following again");
       forgetService(now);
-    } else if (following != null && stage == Stage.READY) {
-      follows.reset();
+    } else if (standby.following != null && stage == Stage.READY) {
+      standby.follows.reset();
     }
     if (c.goal() instanceof Goal.Rest) { // the administrator may change anything in maintenance
-      answer = null;
-      finals.reset();
+      finals.answer = null;
+      finals.timer.reset();
       if (master != null) {
         master.forgetSync();
       }
@@ -277,10 +230,10 @@ public final class ReplicaRunner {
   }
 
   private void forgetService(Moment now) {
-    following = null;
+    standby.following = null;
     data.invalidate();
-    finals.reset();
-    monitors.reset();
+    finals.timer.reset();
+    monitors.timer.reset();
     if (slot.task() instanceof ReplicaTask.Monitor) {
       slot.interrupt(now);
     }
@@ -292,21 +245,21 @@ public final class ReplicaRunner {
     }
     if (!agreed.epoch().equals(seenEpoch) || agreed.holder() == null) {
       failures.remove(ReplicaAction.FOLLOW);
-      follows.reset();
+      standby.follows.reset();
     }
     seenEpoch = agreed.epoch();
-    if (following != null && !following.epoch().equals(seenEpoch)) {
-      following = null;
+    if (standby.following != null && !standby.following.epoch().equals(seenEpoch)) {
+      standby.following = null;
       data.invalidate();
     }
     ReplicaSet set = agreed.replicas();
     if (set != null
         && (seenSet == null || (set.version() != seenSet.version() && !set.isLike(seenSet)))) {
-      monitors.reset();
+      monitors.timer.reset();
       syncs.reset();
     }
-    if (following != null && seenSet != null && !isNamed(seenSet) && set != null && isNamed(set)) {
-      CHECKS_WHEN_NAMED.forEach(delay -> statusChecks.add(now.plus(delay)));
+    if (seenSet != null && !isNamed(seenSet) && set != null && isNamed(set)) {
+      standby.named(now);
     }
     seenSet = set == null ? seenSet : set;
   }
@@ -315,30 +268,12 @@ public final class ReplicaRunner {
     return set.sync().standbys().contains(self);
   }
 
-  private void checkStatus(ReplicatedService service, Moment now) {
-    boolean due = statusChecks.removeIf(moment -> !now.isBefore(moment));
-    if (due && following != null && service.settings().has(ReplicaAction.SYNC)) {
-      outputs.add(new ReplicaOutput.StatusDue(service.spec().name()));
-    }
-    statusChecks.forEach(this::wakeAt);
-  }
-
-  /** While the group has no master, no standby can fall behind. */
   private void observeReads(ReplicaConditions c, Moment now) {
-    ReplicaSet set = c.group() == null ? null : c.group().replicas();
-    boolean vacant =
-        set != null && c.group() != null && (c.group().holder() == null || !set.promoted());
-    Moment valid = lag.validUntil();
     if (master != null || c.service() == null || stage == Stage.DOWN) {
-      readsUntil = null;
-    } else if (following != null && valid != null && lag.isValid(now)) {
-      readsUntil = valid.plus(READ_GRACE);
-      wakeAt(valid);
-    } else if (readsUntil != null && (vacant || now.isBefore(readsUntil))) {
-      readsUntil = vacant ? now.plus(READ_GRACE.multipliedBy(2)) : readsUntil;
-      wakeAt(vacant ? now.plus(READ_GRACE) : readsUntil);
+      reads.withdraw();
     } else {
-      readsUntil = null;
+      boolean known = standby.following != null && lag.isValid(now);
+      reads.update(known ? lag.validUntil() : null, c.group(), wake, now);
     }
   }
 
@@ -353,7 +288,7 @@ public final class ReplicaRunner {
     }
     if (master == null || !master.epoch().equals(c.held())) {
       master = new MasterRole(c.held(), data);
-      following = null;
+      standby.following = null;
     }
     if (c.mayRun()) {
       boolean refused = master.refusal() != null;
@@ -366,7 +301,7 @@ public final class ReplicaRunner {
                 .formatted(c.held(), service.spec().name(), master.refusal()));
       }
     }
-    answer = master.hasBegun() ? null : answer;
+    finals.answer = master.hasBegun() ? null : finals.answer;
   }
 
   // What is to run.
@@ -399,14 +334,14 @@ public final class ReplicaRunner {
       ReplicaConditions c, ReplicatedService service, Moment now) {
     if (master != null && isMaster(c)) {
       SyncAssignment sync = master.pendingSync();
-      if (sync != null && isDue(syncs, now)) {
+      if (sync != null && wake.isDue(syncs, now)) {
         return master.syncTask(sync, c.clusterMembers());
       }
       boolean awaited =
           master.isPositionAwaited()
               && !failures.containsKey(ReplicaAction.POSITION)
               && !data.isEmptied();
-      return awaited || isDue(monitors, now) ? new ReplicaTask.Monitor() : null;
+      return awaited || wake.isDue(monitors.timer, now) ? new ReplicaTask.Monitor() : null;
     }
     Epoch vacancy = vacancyToAnswer(c, now);
     if (vacancy != null) {
@@ -416,11 +351,11 @@ public final class ReplicaRunner {
     if (master != null || !service.isStandby() || !(c.goal() instanceof Goal.Up)) {
       return null;
     }
-    if (following != null) {
-      return isDue(monitors, now) ? new ReplicaTask.Monitor() : null;
+    if (standby.following != null) {
+      return wake.isDue(monitors.timer, now) ? new ReplicaTask.Monitor() : null;
     }
     ReplicaTask.Follow follow = masterToFollow(c, service);
-    if (follow == null || slot.task() != null || !isDue(follows, now)) {
+    if (follow == null || slot.task() != null || !wake.isDue(standby.follows, now)) {
       return null;
     }
     if (!data.isRead()) {
@@ -437,14 +372,14 @@ public final class ReplicaRunner {
       if (master.hasBegun()) {
         return c.held().equals(Epoch.NONE) ? master.epoch() : null;
       }
-      return master.needsFinal() ? ended : null;
+      return master.needsFinal() ? finals.ended : null;
     }
     GroupState agreed = c.group();
     if (agreed == null || agreed.holder() != null) {
       return null;
     }
-    boolean answered = answer != null && answer.vacancy().equals(agreed.epoch());
-    return !answered || isDue(finals, now) ? agreed.epoch() : null;
+    boolean answered = finals.hasAnswered(agreed.epoch());
+    return !answered || wake.isDue(finals.timer, now) ? agreed.epoch() : null;
   }
 
   private ReplicaTask.@Nullable Follow masterToFollow(
@@ -455,51 +390,37 @@ public final class ReplicaRunner {
       return null;
     }
     Epoch lineage = data.record().lineage();
-    boolean outdated = lineage.isAfter(set.epoch()) || set.epoch().equals(ended);
+    boolean outdated = lineage.isAfter(set.epoch()) || set.epoch().equals(finals.ended);
     return outdated
             || !set.mayFollow(agreed.epoch(), self, service.settings().has(ReplicaAction.SYNC))
         ? null
         : new ReplicaTask.Follow(set.epoch(), set.master(), set.mayLackWritesOf(lineage));
   }
 
-  private boolean isDue(RetryTimer timer, Moment now) {
-    Moment due = timer.due();
-    if (due != null && !timer.isDue(now)) {
-      wakeAt(due);
-    }
-    return timer.isDue(now);
-  }
-
-  private void wakeAt(Moment due) {
-    wake = wake == null ? due : wake.min(due);
-  }
-
   private void launch(ReplicatedService service, ReplicaTask task, Moment now) {
     ServiceName name = service.spec().name();
-    earliestMonitor = null;
+    monitors.scriptBegins();
     switch (task) {
       case ReplicaTask.Monitor _ -> {
         monitoredUnder = master == null ? null : master.monitorBegins();
-        if (following != null) {
-          Message request = new Message.PositionRequest(group, following.epoch(), LagMeter.NONCE);
-          outputs.add(new ReplicaOutput.Send(following.master().id(), request));
+        if (standby.following != null) {
+          Message request =
+              new Message.PositionRequest(group, standby.following.epoch(), LagMeter.NONCE);
+          outputs.add(new ReplicaOutput.Send(standby.following.master().id(), request));
         }
       }
       case ReplicaTask.Backup _ -> {}
       case ReplicaTask.Final(Epoch vacancy) -> {
-        if (answer == null || !answer.vacancy().equals(vacancy)) {
-          finals.reset();
-        }
-        ended = vacancy;
-        following = null;
+        finals.begin(vacancy);
+        standby.following = null;
         master = master != null && master.hasBegun() ? null : master;
       }
       case ReplicaTask.Follow follow -> {
-        answer = null;
+        finals.answer = null;
         data.invalidate();
-        if (startedSinceFollow) {
+        if (standby.startedSinceFollow) {
           failures.remove(ReplicaAction.FOLLOW);
-          startedSinceFollow = false;
+          standby.startedSinceFollow = false;
         }
         if (!failures.containsKey(ReplicaAction.FOLLOW)) {
           log(false, "Running %s/follow: the master is %s".formatted(name, follow.master()));
@@ -512,22 +433,6 @@ public final class ReplicaRunner {
       }
     }
     slot.launch(service.spec(), task, now);
-  }
-
-  /**
-   * A replica that has lost data counts again once it has reached what the master held after the
-   * loss.
-   */
-  private void askMaster(Moment now) {
-    if (following == null || masterAnswered || !data.record().isWipedAt(data.position())) {
-      return;
-    }
-    if (requests.isDue(now)) {
-      Message request = new Message.PositionRequest(group, following.epoch(), nonce);
-      outputs.add(new ReplicaOutput.Send(following.master().id(), request));
-      requests.backOff(now, LONGEST_SYNC_WAIT);
-    }
-    isDue(requests, now);
   }
 
   // The end of a script.
@@ -562,7 +467,7 @@ public final class ReplicaRunner {
           logProtection(name, result.saysUnprotected());
         }
         Position position = result.position();
-        if (following != null && position != null) {
+        if (standby.following != null && position != null) {
           contact.standbyIsAt(position);
           lag.monitored(
               position, Objects.requireNonNullElse(result.readable(), position), c.interval(), now);
@@ -572,7 +477,7 @@ public final class ReplicaRunner {
       case ReplicaTask.Backup _ -> {}
       case ReplicaTask.Final(Epoch vacancy) -> answered(name, vacancy, result, now);
       case ReplicaTask.Follow follow -> {
-        follows.backOff(now, LONGEST_FOLLOW_WAIT); // until its status agrees
+        standby.follows.backOff(now, LONGEST_FOLLOW_WAIT); // until its status agrees
         if (good) {
           followed(name, follow);
         }
@@ -626,28 +531,19 @@ public final class ReplicaRunner {
         && before != null
         && before.isAfter(position)
         && data.record().isWipedAt(position)) {
-      following = null; // it has lost data while it ran
+      standby.following = null; // it has lost data while it ran
     }
     ReplicaSet set = c.group() == null ? null : c.group().replicas();
-    if (position == null
-        || data.record().isWipedAt(position)
-        || (set != null && set.isChanging())) {
-      monitors.backOff(now, c.interval());
-    } else {
-      earliestMonitor = now.plus(c.interval().dividedBy(2));
-      Duration slack = monitorsWithStatus ? c.interval().dividedBy(10) : Duration.ZERO;
-      monitors.waitFor(now, c.interval().plus(slack));
-    }
-    monitorsWithStatus = false;
+    boolean read = position != null && !data.record().isWipedAt(position);
+    monitors.ended(read && (set == null || !set.isChanging()), c.interval(), now);
   }
 
   private void answered(ServiceName name, Epoch vacancy, ScriptSlot.Result result, Moment now) {
     Position position = result.position();
     data.read(position, true, now);
-    finals.backOff(now, LONGEST_FINAL_WAIT);
     // Before the first grant nothing was acknowledged, and its data may still be replaced.
     boolean unused = seenSet == null && data.record().lineage().equals(Epoch.NONE);
-    answeredWiped = unused ? data.record().lost() : data.record().isWipedAt(position);
+    boolean wiped = unused ? data.record().lost() : data.record().isWipedAt(position);
     FinalAnswer next =
         new FinalAnswer(
             vacancy,
@@ -655,29 +551,19 @@ public final class ReplicaRunner {
             position == null ? data.reached() : null,
             result.backlog(),
             result.version());
-    boolean known =
-        answer != null
-            && answer.vacancy().equals(vacancy)
-            && Objects.equals(answer.position(), position);
-    if (position != null && !known) {
+    if (finals.answered(next, wiped, now)) {
       String loss =
-          answeredWiped
-              ? ", but it has lost data (it had reached " + data.record().mark() + ")"
-              : "";
+          wiped ? ", but it has lost data (it had reached " + data.record().mark() + ")" : "";
       String backlog = next.backlog() == 0 ? "" : ", with " + next.backlog() + " still to apply";
-      log(answeredWiped, "The final position of " + name + " is " + position + backlog + loss);
+      log(wiped, "The final position of " + name + " is " + position + backlog + loss);
     }
-    answer = next;
   }
 
   private void followed(ServiceName name, ReplicaTask.Follow follow) {
-    following = follow;
+    standby.followed(follow);
     data.record(data.record().followed(follow.epoch()));
-    monitors.reset();
-    requests.reset();
+    monitors.timer.reset();
     lag.reset();
-    nonce++;
-    masterAnswered = false;
     log(false, name + " follows " + follow.master());
   }
 
@@ -763,11 +649,7 @@ public final class ReplicaRunner {
     if (at != null && at.goal().isSuspended()) {
       return null;
     }
-    return earlier(earlier(wake, slot.deadline()), backups.nextWake());
-  }
-
-  private static @Nullable Moment earlier(@Nullable Moment one, @Nullable Moment other) {
-    return one == null ? other : other == null ? one : one.min(other);
+    return wake.orEarlier(slot.deadline(), backups.nextWake());
   }
 
   /** Whether it can serve reads. */
@@ -775,8 +657,8 @@ public final class ReplicaRunner {
     if (master != null) {
       return new StandbyState(StandbyState.Kind.MASTER, null);
     }
-    boolean current = following != null && stage == Stage.READY && lag.isValid(now);
-    return readsUntil == null
+    boolean current = standby.following != null && stage == Stage.READY && lag.isValid(now);
+    return !reads.isHeld()
         ? StandbyState.ABSENT
         : new StandbyState(
             current ? StandbyState.Kind.FOLLOWING : StandbyState.Kind.INTERRUPTED, lag.readable());
@@ -802,9 +684,9 @@ public final class ReplicaRunner {
         state,
         data.record().lineage(),
         position,
-        answer == null ? data.record().isWipedAt(position) : answeredWiped,
+        finals.answer == null ? data.record().isWipedAt(position) : finals.wiped,
         state == State.MASTER && master != null ? master.applied() : null,
-        answer,
+        finals.answer,
         state == State.FOLLOWING && lag.isValid(now) ? lag.received() : null,
         state == State.FOLLOWING ? lag.seconds(now) : null,
         service.facts());
@@ -814,8 +696,10 @@ public final class ReplicaRunner {
     if (isMaster(c)) {
       return State.MASTER;
     }
-    if (following != null) {
-      return c.durable().lineage().equals(following.epoch()) ? State.FOLLOWING : State.JOINING;
+    if (standby.following != null) {
+      return c.durable().lineage().equals(standby.following.epoch())
+          ? State.FOLLOWING
+          : State.JOINING;
     }
     if (slot.task() instanceof ReplicaTask.Follow) {
       return State.JOINING;
@@ -878,9 +762,9 @@ public final class ReplicaRunner {
     if (master != null) {
       return master.snapshot();
     }
-    return following == null
+    return standby.following == null
         ? null
-        : new ReplicaSnapshot.Standby(following.epoch(), following.master());
+        : new ReplicaSnapshot.Standby(standby.following.epoch(), standby.following.master());
   }
 
   /**
@@ -893,7 +777,7 @@ public final class ReplicaRunner {
       case ReplicaSnapshot.Master(long assignment) ->
           master = MasterRole.resume(held, data, assignment);
       case ReplicaSnapshot.Standby(Epoch epoch, Replica followed) ->
-          following = new ReplicaTask.Follow(epoch, followed, false);
+          standby.following = new ReplicaTask.Follow(epoch, followed, false);
     }
   }
 }
