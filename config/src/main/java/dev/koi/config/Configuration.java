@@ -45,11 +45,6 @@ public record Configuration(
     this(node, cluster, service, time, fence, GroupsConfig.NONE);
   }
 
-  /** Without a fence agent. */
-  public Configuration(Node node, Cluster cluster, Service service, Time time) {
-    this(node, cluster, service, time, null);
-  }
-
   /**
    * Section {@code fence}.
    *
@@ -76,11 +71,6 @@ public record Configuration(
     /** With programs of which none is refused, for devices that act at once and are not tested. */
     public Fence(List<String> command, Duration timeout, Map<NodeName, FenceAgent> agents) {
       this(command, timeout, Duration.ZERO, Duration.ZERO, agents, Map.of());
-    }
-
-    /** With one command for all nodes. */
-    public Fence(List<String> command, Duration timeout) {
-      this(command, timeout, Map.of());
     }
 
     /** Whether there is a way to fence this node. */
@@ -157,23 +147,6 @@ public record Configuration(
     /** The lowest {@code node.priority}. */
     public static final int LOWEST_PRIORITY = -1000;
 
-    /** Of a node without a zone. */
-    public Node(
-        @Nullable NodeName name, boolean elector, boolean runner, int port, boolean maintenance,
-        boolean reuseAddress, boolean incrementPort, LogLevel logLevel, boolean forceRestart, int priority,
-        String stateDir, String runDir, @Nullable String logfile, Guards guards) {
-      this(
-          name, elector, runner, port, maintenance, reuseAddress, incrementPort, logLevel, forceRestart,
-          priority, stateDir, runDir, logfile, guards, null, false);
-    }
-
-    /** The same with another label. */
-    public Node inZone(@Nullable ZoneName label) {
-      return new Node(
-          name, elector, runner, port, maintenance, reuseAddress, incrementPort, logLevel, forceRestart,
-          priority, stateDir, runDir, logfile, guards, label, distant);
-    }
-
     /** Whether, with a store, it leads only until an elector that runs services can. */
     public boolean yieldsLead() {
       return yieldsLead(runner, priority);
@@ -243,18 +216,6 @@ public record Configuration(
     /** Whether a lease proves that no later epoch was granted, also after a lapse (SAFETY S1). */
     public boolean allowsSuspension() {
       return !electors.isEmpty() && etcd == null && tiebreak == Tiebreak.NONE;
-    }
-
-    /** Without etcd. */
-    public Cluster(
-        int id,
-        int quorum,
-        @Nullable String password,
-        @Nullable String keyfile,
-        List<Endpoint> transport,
-        List<NodeName> electors,
-        int snapshotPeriod) {
-      this(id, quorum, password, keyfile, transport, electors, snapshotPeriod, null, Tiebreak.NONE, null);
     }
 
     /** The same with another backend; null: the embedded one. */

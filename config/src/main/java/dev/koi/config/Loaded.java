@@ -1,6 +1,8 @@
 package dev.koi.config;
 
+import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,5 +17,14 @@ public record Loaded(
 
   public Loaded {
     problems = List.copyOf(problems);
+  }
+
+  /** Returns the configuration, or throws its first error. */
+  public Configuration valid() throws IOException {
+    if (configuration == null) {
+      Optional<Problem> first = problems.stream().filter(p -> p.severity() == Severity.ERROR).findFirst();
+      throw new IOException(first.map(Problem::toString).orElse("the configuration cannot be used"));
+    }
+    return configuration;
   }
 }

@@ -50,7 +50,7 @@ class ServiceConfTest {
                 Duration.ofMillis(500),
                 3,
                 2,
-                new ServiceOptions.Replicated(2, true),
+                new ServiceOptions.Replicated(2, true, List.of()),
                 List.of(Leftover.named("/srv/my data"), Leftover.named("192.0.2.1"))));
   }
 

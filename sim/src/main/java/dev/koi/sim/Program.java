@@ -33,7 +33,7 @@ interface Program extends Handler {
    * @throws IOException if it cannot read its state
    */
   static Program daemon(Settings settings, Ports ports) throws IOException {
-    return of(new Daemon(settings, ports));
+    return of(new Daemon(settings, ports, null));
   }
 
   static Program of(Daemon daemon) {

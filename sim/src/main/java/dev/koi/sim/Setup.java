@@ -7,6 +7,7 @@ import dev.koi.core.lease.Profile;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Machine;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.node.base.Settings;
 import dev.koi.node.base.Transport;
 import dev.koi.wire.seal.KeyRing;
@@ -80,7 +81,7 @@ final class Setup {
             .map(machine -> new NodeName(machine.name()))
             .toList();
     return new Configuration.Cluster(
-        CLUSTER, shape.quorum(), PASSWORD, null, List.of(), electors, 50);
+        CLUSTER, shape.quorum(), PASSWORD, null, List.of(), electors, 50, null, Tiebreak.NONE, null);
   }
 
   private static Configuration.Service service() {

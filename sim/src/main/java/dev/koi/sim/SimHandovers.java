@@ -89,7 +89,13 @@ final class SimHandovers implements Handovers {
             .map(
                 g ->
                     new GroupSnapshot(
-                        g.group(), g.folder(), g.lease(), g.services(), g.leftovers(), g.replica()))
+                        g.group(),
+                        g.folder(),
+                        g.lease(),
+                        g.services(),
+                        g.leftovers(),
+                        g.replica(),
+                        List.of()))
             .toList();
     return new HandoverState(
         s.incarnation(),

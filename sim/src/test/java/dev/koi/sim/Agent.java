@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** A fence agent that turns simulated machines off, or fails; the group is of class fence. */
@@ -29,7 +30,7 @@ final class Agent {
   final List<String> masters = new ArrayList<>();
 
   Configuration.Fence fence =
-      new Configuration.Fence(List.of("/usr/sbin/fence", "--off"), Duration.ofSeconds(30));
+      new Configuration.Fence(List.of("/usr/sbin/fence", "--off"), Duration.ofSeconds(30), Map.of());
 
   /** Runs the agents of {@link PowerControllers#section}. */
   final PowerControllers controllers = new PowerControllers();

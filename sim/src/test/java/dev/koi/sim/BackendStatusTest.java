@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.koi.config.Configuration;
 import dev.koi.core.etcd.EtcdFailure.Cause;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.node.base.Settings;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.KvRequest;
@@ -104,7 +105,17 @@ class BackendStatusTest {
     Configuration.Cluster was = s.configuration().cluster();
     List<NodeName> alone = List.of(s.name());
     var cluster =
-        new Configuration.Cluster(was.id(), 0, was.password(), null, was.transport(), alone, 50);
+        new Configuration.Cluster(
+            was.id(),
+            0,
+            was.password(),
+            null,
+            was.transport(),
+            alone,
+            50,
+            null,
+            Tiebreak.NONE,
+            null);
     return s.with(s.configuration().with(cluster), s.keys());
   }
 

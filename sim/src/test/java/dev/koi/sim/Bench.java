@@ -1,7 +1,9 @@
 package dev.koi.sim;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
+import dev.koi.core.heard.Heard;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.Card;
@@ -159,8 +161,8 @@ final class Bench {
       Incarnation run = new Incarnation(new NodeId(settings.boot()), settings.boot(), 0);
       Card card =
           new Card(
-              run, settings.name(), true, true, 0, "puppet", Duration.ZERO, null, HighWater.NONE);
-      return new Inspection(card, new Claim.Listening(), Agreed.EMPTY, Map.of());
+              run, settings.name(), true, true, 0, "puppet", Duration.ZERO, null, HighWater.NONE, FeatureLevel.INITIAL);
+      return new Inspection(card, new Claim.Listening(), Agreed.EMPTY, Heard.NOBODY, Map.of(), 0);
     }
   }
 }

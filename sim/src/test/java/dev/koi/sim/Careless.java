@@ -1,8 +1,10 @@
 package dev.koi.sim;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.HighWater;
+import dev.koi.core.heard.Heard;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.Card;
 import dev.koi.core.message.Claim;
@@ -90,7 +92,7 @@ final class Careless implements Program {
     Incarnation run = new Incarnation(new NodeId(settings.boot()), settings.boot(), 0);
     Card card =
         new Card(
-            run, settings.name(), true, true, 0, "careless", Duration.ZERO, null, HighWater.NONE);
-    return new Inspection(card, new Claim.Listening(), Agreed.EMPTY, answered);
+            run, settings.name(), true, true, 0, "careless", Duration.ZERO, null, HighWater.NONE, FeatureLevel.INITIAL);
+    return new Inspection(card, new Claim.Listening(), Agreed.EMPTY, Heard.NOBODY, answered, 0);
   }
 }

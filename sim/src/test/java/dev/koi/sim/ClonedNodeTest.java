@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.koi.config.Configuration;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.node.base.Settings;
 import dev.koi.node.links.AddressText;
 import dev.koi.node.port.Datagrams;
 import dev.koi.node.port.Disk;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Handovers;
 import dev.koi.node.port.Ledger;
+import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
@@ -166,8 +169,11 @@ class ClonedNodeTest {
             null,
             old.transport(),
             old.electors(),
-            old.snapshotPeriod());
-    Configuration changed = new Configuration(c.node(), cluster, c.service(), c.time());
+            old.snapshotPeriod(),
+            null,
+            Tiebreak.NONE,
+            null);
+    Configuration changed = new Configuration(c.node(), cluster, c.service(), c.time(), null);
     return new Settings(
         changed, s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
   }
@@ -309,7 +315,9 @@ class ClonedNodeTest {
           p.guards(),
           p.replies(),
           p.files(),
-          p.journal());
+          p.journal(),
+          Measurements.NONE,
+          Handovers.NONE);
     }
   }
 

@@ -51,8 +51,10 @@ class DefaultLeftoversTest {
             n.stateDir(),
             n.runDir(),
             n.logfile(),
-            new Configuration.Guards(true, null, false, leftovers));
-    Configuration edited = new Configuration(node, c.cluster(), c.service(), c.time());
+            new Configuration.Guards(true, null, false, leftovers),
+            null,
+            false);
+    Configuration edited = new Configuration(node, c.cluster(), c.service(), c.time(), null);
     return s.with(new Reread.Fresh(edited, Stated.NOTHING, s.name(), s.keys(), List.of()));
   }
 }

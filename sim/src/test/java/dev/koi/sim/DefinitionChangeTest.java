@@ -173,7 +173,7 @@ class DefinitionChangeTest {
 
     requireNonNull(late.installation().copy).refuses = true;
     cluster.heal();
-    late.tell(new Event.Unread("the services folder does not exist"));
+    late.tell(new Event.Unread(GroupName.DEFAULT, "the services folder does not exist", false));
     cluster.pass(Duration.ofSeconds(5));
 
     assertThat(problems())

@@ -86,7 +86,11 @@ class DiskFenceWitnessTest {
     return s.name().text().equals("c")
         ? s.with(
             new Configuration(
-                DistantWitnessTest.inRole(c.node(), true), c.cluster(), c.service(), c.time()),
+                DistantWitnessTest.inRole(c.node(), true),
+                c.cluster(),
+                c.service(),
+                c.time(),
+                null),
             s.keys())
         : s;
   }

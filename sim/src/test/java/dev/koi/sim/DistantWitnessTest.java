@@ -185,6 +185,8 @@ class DistantWitnessTest {
         n.stateDir(),
         n.runDir(),
         n.logfile(),
-        n.guards());
+        n.guards(),
+        null,
+        false);
   }
 }

@@ -8,6 +8,7 @@ import dev.koi.core.lease.Profile;
 import dev.koi.core.message.Claim;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.node.base.Settings;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.node.port.Ports;
@@ -77,7 +78,10 @@ final class EtcdCluster {
             null,
             was.transport(),
             was.electors(),
-            was.snapshotPeriod());
+            was.snapshotPeriod(),
+            null,
+            Tiebreak.NONE,
+            null);
     Configuration changed =
         new Configuration(
             c.node(), cluster, c.service(), Setup.time(profile), c.fence(), c.groups());

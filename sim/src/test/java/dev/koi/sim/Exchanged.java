@@ -3,7 +3,9 @@ package dev.koi.sim;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Disk;
 import dev.koi.node.port.Guards;
+import dev.koi.node.port.Handovers;
 import dev.koi.node.port.Ledger;
+import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Scripts;
 import org.jspecify.annotations.Nullable;
@@ -47,7 +49,7 @@ final class Exchanged {
         p.guards(),
         p.replies(),
         other,
-        p.journal());
+        p.journal(), Measurements.NONE, Handovers.NONE);
   }
 
   private static Ports with(Ports p, Disk disk, Scripts scripts, @Nullable Guards guards) {
@@ -68,6 +70,6 @@ final class Exchanged {
         guards,
         p.replies(),
         p.files(),
-        p.journal());
+        p.journal(), Measurements.NONE, Handovers.NONE);
   }
 }

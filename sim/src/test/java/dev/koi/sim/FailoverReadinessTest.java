@@ -4,11 +4,14 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.message.Action;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.raft.RaftOutput.Persist;
 import dev.koi.node.port.Datagrams;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Handovers;
 import dev.koi.node.port.Journal;
+import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.KvRequest;
@@ -114,7 +117,9 @@ class FailoverReadinessTest {
   @Test
   void standbysThatLackAServiceAreDegraded() {
     Distance far = new Distance(1);
-    standbys(far).forEach(node -> node.tell(new Event.Found(List.of(), List.of())));
+    standbys(far)
+        .forEach(
+            node -> node.tell(new Event.Found(GroupName.DEFAULT, List.of(), List.of(), List.of())));
     far.pass(A_WHILE);
     assertEverywhere(far, Verdict.DEGRADED, "it lacks s");
   }
@@ -146,7 +151,9 @@ class FailoverReadinessTest {
   @Test
   void anUnreadableServicesFolderOfAStandbyIsDegraded() {
     Distance far = new Distance(1);
-    standbys(far).getFirst().tell(new Event.Unread("a stale file handle"));
+    standbys(far)
+        .getFirst()
+        .tell(new Event.Unread(GroupName.DEFAULT, "a stale file handle", false));
     far.pass(Duration.ofSeconds(1));
     assertEverywhere(far, Verdict.DEGRADED, "a stale file handle");
   }
@@ -199,7 +206,9 @@ class FailoverReadinessTest {
         p.guards(),
         p.replies(),
         p.files(),
-        journal);
+        journal,
+        Measurements.NONE,
+        Handovers.NONE);
   }
 
   private static void write(Distance far, String value) {

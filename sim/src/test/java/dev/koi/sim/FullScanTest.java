@@ -35,7 +35,11 @@ class FullScanTest {
         worlds++;
         String world = "seed " + seed;
         new World(
-                shape, chance, (s, ports) -> new Compared(new Daemon(s, ports), world), null, null)
+                shape,
+                chance,
+                (s, ports) -> new Compared(new Daemon(s, ports, null), world),
+                null,
+                null)
             .run(Duration.ofMinutes(1));
       }
     }

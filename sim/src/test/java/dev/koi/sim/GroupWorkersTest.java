@@ -289,7 +289,8 @@ class GroupWorkersTest {
   void aDefaultGroupWithoutServicesIsGivenUp() {
     assertThat(state(GroupName.DEFAULT).holder()).isNotNull();
     order(Request.of(Command.DEMOTE));
-    far.nodes.forEach(node -> node.tell(new Event.Found(List.of(), List.of())));
+    far.nodes.forEach(
+        node -> node.tell(new Event.Found(GroupName.DEFAULT, List.of(), List.of(), List.of())));
     far.pass(SOON);
     order(Request.of(Command.ELECT));
     assertThat(state(GroupName.DEFAULT).holder()).isNull();

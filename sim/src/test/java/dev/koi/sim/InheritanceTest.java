@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.config.Configuration;
 import dev.koi.core.guard.Leftover;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.base.Settings;
@@ -25,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class InheritanceTest {
 
-  private static final Event.Found EMPTY = new Event.Found(List.of(), List.of());
+  private static final Event.Found EMPTY = new Event.Found(GroupName.DEFAULT, List.of(), List.of(), List.of());
 
   /** What has its effect is what {@code start} has begun. */
   private static final Shape.Service DATABASE =
@@ -48,7 +49,7 @@ class InheritanceTest {
       far.ask(Request.maintenance(false), far.addresses());
       far.pass(Duration.ofSeconds(10)); // never two masters
       holder.folder = null;
-      holder.tell(new Event.Found(holder.scripts().specs(), List.of()));
+      holder.tell(new Event.Found(GroupName.DEFAULT, holder.scripts().specs(), List.of(), List.of()));
       far.pass(Duration.ofSeconds(20));
       assertThat(far.nodes).as("seed " + seed).anyMatch(node -> node.scripts().isMaster());
       far.end();
@@ -66,14 +67,14 @@ class InheritanceTest {
     holder.killDaemon();
     ServiceSpec spec = holder.scripts().specs().getFirst();
     ServiceSpec bare = new ServiceSpec(spec.name(), null, false, spec.folder(), Map.of(), false);
-    holder.folder = new Event.Found(List.of(bare), List.of());
+    holder.folder = new Event.Found(GroupName.DEFAULT, List.of(bare), List.of(), List.of());
     holder.startDaemon();
     far.pass(Duration.ofSeconds(3));
     far.ask(Request.maintenance(false), far.addresses());
     far.pass(Duration.ofSeconds(10));
     assertThat(far.nodes).filteredOn(node -> node.scripts().isMaster()).containsExactly(holder);
     holder.folder = null;
-    holder.tell(new Event.Found(holder.scripts().specs(), List.of()));
+    holder.tell(new Event.Found(GroupName.DEFAULT, holder.scripts().specs(), List.of(), List.of()));
     far.pass(Duration.ofSeconds(20));
     assertThat(far.nodes).anyMatch(node -> node.scripts().isMaster());
     far.end(); // never two masters
@@ -229,7 +230,7 @@ class InheritanceTest {
             n.stateDir(),
             n.runDir(),
             n.logfile(),
-            new Configuration.Guards(g.on(), g.device(), g.reboot(), leftovers));
+            new Configuration.Guards(g.on(), g.device(), g.reboot(), leftovers), null, false);
     Configuration with =
         new Configuration(node, c.cluster(), c.service(), c.time(), c.fence());
     return new Settings(

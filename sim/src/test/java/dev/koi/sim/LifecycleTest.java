@@ -16,8 +16,10 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Handovers;
 import dev.koi.node.port.Job;
 import dev.koi.node.port.KeyFiles;
+import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import dev.koi.node.port.Reread;
 import dev.koi.wire.api.Command;
@@ -74,7 +76,9 @@ class LifecycleTest {
         p.guards(),
         p.replies(),
         new WritableKeys(node, p.files()),
-        p.journal());
+        p.journal(),
+        Measurements.NONE,
+        Handovers.NONE);
   }
 
   private final class WritableKeys implements ConfigFiles, KeyFiles {

@@ -4,6 +4,8 @@ import static java.util.Objects.requireNonNull;
 
 import dev.koi.core.message.Message;
 import dev.koi.core.time.Moment;
+import dev.koi.node.port.Handovers;
+import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import dev.koi.wire.datagram.MalformedMessage;
 import dev.koi.wire.datagram.MessageCodec;
@@ -51,7 +53,9 @@ final class MessageTap {
         p.guards(),
         p.replies(),
         p.files(),
-        p.journal());
+        p.journal(),
+        Measurements.NONE,
+        Handovers.NONE);
   }
 
   void clear() {

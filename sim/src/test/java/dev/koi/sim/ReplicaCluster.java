@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /**
  * Three simulated electors, some with a replicated service, and clients that write all the time.
@@ -40,6 +41,9 @@ final class ReplicaCluster {
 
   /** Whether the daemons that start from now on make events of problems. */
   boolean recordsProblems;
+
+  /** Changes the ports of the daemons that start from now on. */
+  UnaryOperator<Ports> rewire = ports -> ports;
 
   /** Returns once there is a master, and the first {@code dataNodes} nodes are members. */
   ReplicaCluster(int dataNodes, Shape.Replication replication) {
@@ -85,7 +89,7 @@ final class ReplicaCluster {
   }
 
   private Program daemon(Settings settings, Ports ports) throws IOException {
-    Daemon daemon = new Daemon(settings, ports);
+    Daemon daemon = new Daemon(settings, rewire.apply(ports), null);
     if (recordsProblems) {
       daemon.recordProblems();
     }

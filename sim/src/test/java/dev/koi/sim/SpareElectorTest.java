@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.config.Configuration;
 import dev.koi.config.doctor.Diagnosis;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.node.base.Settings;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.DoctorReport;
@@ -94,7 +95,16 @@ class SpareElectorTest {
     Configuration.Cluster was = c.cluster();
     Configuration.Cluster cluster =
         new Configuration.Cluster(
-            was.id(), quorum, was.password(), null, was.transport(), List.of(), 50);
+            was.id(),
+            quorum,
+            was.password(),
+            null,
+            was.transport(),
+            List.of(),
+            50,
+            null,
+            Tiebreak.NONE,
+            null);
     Configuration changed =
         new Configuration(c.node(), cluster, c.service(), c.time(), c.fence(), c.groups());
     return new Settings(

@@ -7,6 +7,7 @@ import dev.koi.config.Configuration;
 import dev.koi.core.message.Claim;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.node.base.Settings;
 import dev.koi.node.daemon.Inspection;
 import dev.koi.wire.api.Command;
@@ -98,9 +99,9 @@ class StrayElectorTest {
     Configuration c = s.configuration();
     Configuration.Cluster cluster =
         new Configuration.Cluster(
-            c.cluster().id(), 0, c.cluster().password(), null, List.of(), List.of(), 50);
+            c.cluster().id(), 0, c.cluster().password(), null, List.of(), List.of(), 50, null, Tiebreak.NONE, null);
     return new Settings(
-        new Configuration(c.node(), cluster, c.service(), c.time()),
+        new Configuration(c.node(), cluster, c.service(), c.time(), null),
         s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());
   }
 

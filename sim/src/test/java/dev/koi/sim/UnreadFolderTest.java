@@ -3,6 +3,7 @@ package dev.koi.sim;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.name.GroupName;
 import dev.koi.node.port.Event;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.Command;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class UnreadFolderTest {
 
   private static final Duration SOON = Duration.ofSeconds(10);
-  private static final Event.Unread STALE = new Event.Unread("a stale file handle");
+  private static final Event.Unread STALE = new Event.Unread(GroupName.DEFAULT, "a stale file handle", false);
 
   @Test
   void itsMasterGoesOn() {
@@ -50,7 +51,7 @@ class UnreadFolderTest {
     SimNode master = far.master();
     SimNode bare = far.nodes.stream().filter(node -> node != master).findFirst().orElseThrow();
     assertThat(problems(far, master)).noneMatch(problem -> problem.text().contains("lacks"));
-    bare.tell(new Event.Found(List.of(), List.of()));
+    bare.tell(new Event.Found(GroupName.DEFAULT, List.of(), List.of(), List.of()));
     far.pass(SOON);
     assertThat(problems(far, master))
         .anyMatch(p -> bare.name().equals(p.node()) && p.text().startsWith("it lacks s, which others have"));

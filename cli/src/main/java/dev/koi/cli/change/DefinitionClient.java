@@ -154,20 +154,7 @@ public final class DefinitionClient {
     KvRequest write =
         KvRequest.set(ExportRecord.KEY, DefinitionJson.write(ExportRecord.class, export))
             .by(UUID.randomUUID(), 1);
-    Request forced =
-        new Request(
-            Request.VERSION,
-            Command.KV_SET,
-            null,
-            null,
-            null,
-            true,
-            false,
-            0,
-            null,
-            write,
-            null,
-            null);
+    Request forced = Request.ofStore(Command.KV_SET, write).withOptions(null, true, false, 0);
     Response response = ask(() -> sender.answer(forced));
     if (response.refusal() != null && response.refusal() != Refusal.NOT_WRITABLE) {
       throw new Refused(response);
@@ -275,19 +262,7 @@ public final class DefinitionClient {
     long timeout = options.timeout == null ? 0 : options.timeout.toMillis();
     Response response =
         sender.answer(
-            new Request(
-                Request.VERSION,
-                Command.CANCEL,
-                null,
-                null,
-                options.reason,
-                false,
-                options.noWait,
-                timeout,
-                null,
-                null,
-                null,
-                null));
+            Request.of(Command.CANCEL).withOptions(options.reason, false, options.noWait, timeout));
     if (response.refusal() != null) {
       throw new Refused(response);
     }
@@ -316,19 +291,8 @@ public final class DefinitionClient {
   private <T> T step(Command command, @Nullable String node, String argument, Class<T> type)
       throws Refused {
     Request request =
-        new Request(
-                Request.VERSION,
-                command,
-                node,
-                null,
-                options.reason,
-                false,
-                false,
-                0,
-                null,
-                null,
-                null,
-                null)
+        Request.about(command, node)
+            .withOptions(options.reason, false, false, 0)
             .with(argument, ONE_REQUEST);
     Response response = ask(() -> sender.answer(request));
     if (response.refusal() != null) {

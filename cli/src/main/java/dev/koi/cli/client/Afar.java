@@ -2,11 +2,8 @@ package dev.koi.cli.client;
 
 import dev.koi.config.Configuration;
 import dev.koi.config.Configuration.Endpoint;
-import dev.koi.config.Loaded;
 import dev.koi.config.Loader;
 import dev.koi.config.PeersFile;
-import dev.koi.config.Problem;
-import dev.koi.config.Severity;
 import dev.koi.config.keys.ClusterKey;
 import dev.koi.services.definition.DefinitionCipher;
 import dev.koi.wire.seal.KeyRing;
@@ -126,15 +123,6 @@ record Afar(
   }
 
   private static Configuration load(List<Path> files) throws IOException {
-    Loaded loaded = Loader.load(files);
-    if (loaded.configuration() == null) {
-      throw new IOException(
-          loaded.problems().stream()
-              .filter(problem -> problem.severity() == Severity.ERROR)
-              .map(Problem::toString)
-              .findFirst()
-              .orElse("the configuration cannot be used"));
-    }
-    return loaded.configuration();
+    return Loader.load(files).valid();
   }
 }

@@ -37,7 +37,7 @@ final class ExistingNode {
   /** Throws if the file or its key cannot be used, since such a node is not set up. */
   ExistingNode(Path file) throws IOException {
     this.file = file;
-    this.existing = LocalConfiguration.valid(Loader.loadAtStart(List.of(file), null));
+    this.existing = Loader.loadAtStart(List.of(file), null).valid();
     this.ring = ClusterKey.ring(existing.cluster());
   }
 
@@ -65,8 +65,7 @@ final class ExistingNode {
    *     changes when the machine holds a virtual IP
    */
   void compareInit(InitOptions options, boolean withNodes) throws IOException {
-    Configuration wanted =
-        LocalConfiguration.valid(Loader.parse("the options", InitFile.render(options)));
+    Configuration wanted = Loader.parse("the options", InitFile.render(options)).valid();
     compareNode(
         name(wanted), options.elector(), options.runner(), options.port(), options.folders());
     compareZone(options.zone());

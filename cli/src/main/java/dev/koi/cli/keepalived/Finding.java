@@ -32,10 +32,4 @@ public record Finding(Kind kind, Place place, int lastLine, String subject, Stri
       return heading;
     }
   }
-
-  boolean covers(Place other) {
-    return place.file().equals(other.file())
-        && place.line() <= other.line()
-        && other.line() <= lastLine;
-  }
 }

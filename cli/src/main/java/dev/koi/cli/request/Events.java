@@ -6,7 +6,6 @@ import dev.koi.cli.definition.Output;
 import dev.koi.cli.definition.World;
 import dev.koi.cli.render.EventsText;
 import dev.koi.wire.api.ApiJson;
-import dev.koi.wire.api.Command;
 import dev.koi.wire.api.EventView;
 import dev.koi.wire.api.EventsRequest;
 import dev.koi.wire.api.EventsView;
@@ -85,10 +84,7 @@ public final class Events {
     EventsRequest events = new EventsRequest(last, age, after);
     long waits = after == null ? 0 : Request.LONGEST_WATCH.toMillis(); // until there are new ones
     try {
-      return asking.sender().answer(
-          new Request(
-              Request.VERSION, Command.EVENTS, line.node(), line.group(), null, false, false, waits, null,
-              null, events, null));
+      return asking.sender().answer(Request.ofEvents(line.node(), line.group(), events, waits));
     } catch (IllegalArgumentException e) {
       return Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage()));
     }

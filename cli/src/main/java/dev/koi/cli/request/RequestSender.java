@@ -45,20 +45,7 @@ public final class RequestSender {
   /** Sends a request about keys, with the options' --force and --timeout. */
   public Response answer(Command command, KvRequest kv) {
     long timeout = options.timeout == null ? 0 : options.timeout.toMillis();
-    return answer(
-        new Request(
-            Request.VERSION,
-            command,
-            null,
-            null,
-            null,
-            options.force,
-            false,
-            timeout,
-            null,
-            kv,
-            null,
-            null));
+    return answer(Request.ofStore(command, kv).withOptions(null, options.force, false, timeout));
   }
 
   /** The pages of the answer to such a request. */

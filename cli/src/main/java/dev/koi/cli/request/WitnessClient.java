@@ -64,20 +64,7 @@ public final class WitnessClient {
   /** Asks the cluster's elector, which has its cluster's leader answer within a few seconds. */
   public Response askElector(String cluster, Command command, @Nullable String node)
       throws IOException {
-    Request request =
-        new Request(
-            Request.VERSION,
-            command,
-            node,
-            null,
-            null,
-            false,
-            false,
-            LEADER_MILLIS,
-            null,
-            null,
-            null,
-            null);
+    Request request = Request.about(command, node).withOptions(null, false, false, LEADER_MILLIS);
     Path socket = SocketPlace.find(List.of(layout.configuration(cluster))).socket();
     if (!socket.toRealPath().startsWith(layout.folder(cluster).toRealPath())) {
       throw new IOException(

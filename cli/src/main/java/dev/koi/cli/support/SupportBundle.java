@@ -61,19 +61,7 @@ public final class SupportBundle {
   /** Nothing is asked of the key-value store. */
   public void addAnswers(Function<Request, Response> daemon) {
     Request events =
-        new Request(
-            Request.VERSION,
-            Command.EVENTS,
-            null,
-            null,
-            null,
-            false,
-            false,
-            0,
-            null,
-            null,
-            new EventsRequest(EventsRequest.MOST, 0, null),
-            null);
+        Request.ofEvents(null, null, new EventsRequest(EventsRequest.MOST, 0, null), 0);
     List<Request> requests =
         List.of(
             Request.of(Command.STATUS),

@@ -306,8 +306,14 @@ class TranslatorTest {
       Place place = new Place(folder.resolve("a.conf").toString(), i + 1);
       boolean empty = lines.get(i).matches("(@\\S*)?[\\s{}]*");
       assertTrue(
-          empty || translation.findings().stream().anyMatch(each -> each.covers(place)),
+          empty || translation.findings().stream().anyMatch(each -> covers(each, place)),
           () -> place + " is dropped:\n" + String.join("\n", lines));
     }
+  }
+
+  private static boolean covers(Finding finding, Place other) {
+    return finding.place().file().equals(other.file())
+        && finding.place().line() <= other.line()
+        && other.line() <= finding.lastLine();
   }
 }

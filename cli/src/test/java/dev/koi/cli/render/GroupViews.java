@@ -66,7 +66,8 @@ public final class GroupViews {
                 failed ? ServiceState.FAILED : well,
                 null,
                 failed,
-                failed ? "start: exit code 1" : null));
+                failed ? "start: exit code 1" : null,
+                null));
       }
       boolean drained = name.equals("c");
       nodes.add(
@@ -101,7 +102,9 @@ public final class GroupViews {
         problems,
         groups,
         nodes,
-        2);
+        2,
+        null,
+        null);
   }
 
   /** A group with a master and a failed standby, and a removed package. */
@@ -132,9 +135,11 @@ public final class GroupViews {
             List.of(),
             true,
             null);
-    var promoted = new StatusView.Service("db", "pg", ServiceState.PROMOTED, "status", false, null);
+    var promoted =
+        new StatusView.Service("db", "pg", ServiceState.PROMOTED, "status", false, null, null);
     var failed =
-        new StatusView.Service("db", "pg", ServiceState.FAILED, null, true, "start: exit code 1");
+        new StatusView.Service(
+            "db", "pg", ServiceState.FAILED, null, true, "start: exit code 1", null);
     List<GroupsView.Runner> nodes =
         List.of(
             new GroupsView.Runner("a", NodeState.MASTER, true, "holds it", 0, List.of(promoted)),

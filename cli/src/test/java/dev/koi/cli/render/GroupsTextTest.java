@@ -69,7 +69,9 @@ class GroupsTextTest {
             List.of(),
             few.groups(),
             nodes,
-            2);
+            2,
+            null,
+            null);
 
     assertThat(StatusText.render(many, PLAIN))
         .contains("103 nodes: 1 Disconnected, 2 Master, 100 Standby", "runner70", "(drained)")

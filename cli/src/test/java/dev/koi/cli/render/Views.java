@@ -52,7 +52,7 @@ public final class Views {
                 null,
                 false,
                 Instant.parse("2026-11-20T08:54:00Z"),
-                List.of(new Candidate("db-1", true, "Standby"), new Candidate("db-3", true, "Standby")))),
+                List.of(new Candidate("db-1", true, "Standby"), new Candidate("db-3", true, "Standby")), null, 0, 0, null, "db-2")),
         List.of(
             node(0, NodeState.SLAVE, 0L, service("ping", ServiceState.STARTED, null)),
             node(1, NodeState.MASTER, 42L, service("ping", ServiceState.PROMOTED, "status")),
@@ -84,7 +84,7 @@ public final class Views {
                 null,
                 List.of(
                     new Candidate("db-1", false, "its lease of epoch 7 has not run out"),
-                    new Candidate("db-3", false, "not heard for 2 min 30 s")))),
+                    new Candidate("db-3", false, "not heard for 2 min 30 s")), null, 0, 0, null, "db-2")),
         List.of(
             node(0, NodeState.SLAVE, 0L, service("ping", ServiceState.STARTED, null)),
             node(1, NodeState.DISCONNECTED, 150_000L, service("ping", ServiceState.PROMOTED, null)),
@@ -102,7 +102,7 @@ public final class Views {
             null,
             true,
             "start: exit code 7: \u001b[2Jbind: address already in use"
-                + " (port 8080 is taken by another process)");
+                + " (port 8080 is taken by another process)", null);
     return view(
         Verdict.DEGRADED,
         "db-2",
@@ -115,8 +115,8 @@ public final class Views {
                     .withSince(NOW.minusSeconds(61)),
             Problem.of(ProblemKind.UNCLASSIFIED_PROBLEM, "node.guard is off", "db-3", null)),
         List.of(
-            new Group("default", "db-2", 8L, Phase.PROMOTED, null, true, NOW.minusMillis(400), List.of()),
-            new Group("reports", null, null, Phase.VACANT, null, false, days, List.of())),
+            new Group("default", "db-2", 8L, Phase.PROMOTED, null, true, NOW.minusMillis(400), List.of(), null, 0, 0, null, "db-2"),
+            new Group("reports", null, null, Phase.VACANT, null, false, days, List.of(), null, 0, 0, null, null)),
         List.of(
             node(0, NodeState.FAILED, 0L, service("ping", ServiceState.STOPPED, null), web),
             node(1, NodeState.MASTER, 4_200L, service("ping", ServiceState.PROMOTED, null)),
@@ -138,17 +138,17 @@ public final class Views {
                 failed ? ServiceState.FAILED : ServiceState.STARTED,
                 failed ? "failed" : null,
                 failed,
-                failed ? "status: exit code 1: connection to 10.0.0.9:5432 refused ".repeat(4) : null));
+                failed ? "status: exit code 1: connection to 10.0.0.9:5432 refused ".repeat(4) : null, null));
       }
       String id = IDS[0].substring(0, 35) + i;
       NodeState state = i == 3 ? NodeState.FAILED : NodeState.SLAVE;
       nodes.add(new Node(stem.substring(0, 62) + i, id, true, true, state,
-          "10.0.0." + i + ":42012", 150_000L + i, 93_600L, "0.1.0", services, List.of(), List.of()));
+          "10.0.0." + i + ":42012", 150_000L + i, 93_600L, "0.1.0", services, List.of(), List.of(), false, null, null, false));
     }
     String first = nodes.getFirst().name();
     Group group =
         new Group(
-            "default", first, 7L, Phase.PROMOTED, null, false, NOW.minusSeconds(61), List.of());
+            "default", first, 7L, Phase.PROMOTED, null, false, NOW.minusSeconds(61), List.of(), null, 0, 0, null, first);
     Problem problem = Problem.of(
         ProblemKind.UNCLASSIFIED_PROBLEM,
         "service-with-a-long-name-1 failed: status ended with exit code 1, and"
@@ -156,7 +156,7 @@ public final class Views {
             .withSince(NOW.minusSeconds(61));
     return new StatusView(1, 13, first, Verdict.DEGRADED, first, 4, new Electors(9, 9), false,
         List.of(problem), List.of(group), nodes,
-        1);
+        1, null, null);
   }
 
   /** A script's, with what it said, and one of another group. */
@@ -206,7 +206,7 @@ public final class Views {
         parts.problems(),
         parts.groups(),
         parts.nodes(),
-        1);
+        1, null, null);
   }
 
   private record Parts(List<Problem> problems, List<Group> groups, List<Node> nodes) {}
@@ -225,7 +225,7 @@ public final class Views {
         known ? "0.1.0" : null,
         List.of(services),
         heard == null ? List.of() : paths(index, heard),
-        List.of());
+        List.of(), false, null, null, false);
   }
 
   /** From db-1. */
@@ -242,7 +242,7 @@ public final class Views {
   }
 
   private static Service service(String name, ServiceState state, @Nullable String action) {
-    return new Service("default", name, state, action, false, null);
+    return new Service("default", name, state, action, false, null, null);
   }
 
   /** A leader, a voter that is a little behind, a learner that was never heard. */

@@ -117,7 +117,8 @@ class OrderProgressTest {
 
   private static Response status(NodeState state, String action, Problem... problems) {
     var service =
-        new StatusView.Service("default", "nginx", ServiceState.STOPPING, action, false, null);
+        new StatusView.Service(
+            "default", "nginx", ServiceState.STOPPING, action, false, null, null);
     var node =
         new StatusView.Node(
             "b",
@@ -131,7 +132,11 @@ class OrderProgressTest {
             "1",
             List.of(service),
             List.of(),
-            List.of());
+            List.of(),
+            false,
+            null,
+            null,
+            false);
     var electors = new StatusView.Electors(1, 1);
     return Response.status(
         new StatusView(
@@ -146,6 +151,8 @@ class OrderProgressTest {
             List.of(problems),
             List.of(),
             List.of(node),
-            1));
+            1,
+            null,
+            null));
   }
 }

@@ -33,21 +33,6 @@ public sealed interface JoinAnswer {
       @Nullable Integer port)
       implements JoinAnswer {
 
-    /** Of a cluster that has no distant nodes yet. */
-    public Granted(
-        int clusterId,
-        @Nullable String keyFile,
-        @Nullable String password,
-        List<Endpoint> transport,
-        List<NodeName> electors,
-        String profile,
-        List<String> notes,
-        Tiebreak tiebreak) {
-      this(
-          clusterId, keyFile, password, transport, electors, profile, notes, tiebreak, false, null,
-          null);
-    }
-
     public Granted {
       transport = List.copyOf(transport);
       electors = List.copyOf(electors);

@@ -26,11 +26,6 @@ public record RecoveryRequest(Kind kind, Instant created, boolean overwrite) {
   private static final String BACKUP = "recovery.backup";
   private static final String OVERWRITE = "overwrite";
 
-  /** One that overwrites nothing. */
-  public RecoveryRequest(Kind kind, Instant created) {
-    this(kind, created, false);
-  }
-
   /** What takes the place of the store. */
   public enum Kind {
     /** A new store of this one voter, with the state of the backup beside the request. */

@@ -109,7 +109,9 @@ class DiagnosisTest {
             List.of(),
             List.of(),
             nodes,
-            level);
+            level,
+            null,
+            null);
     return Diagnosis.of(status, samples, silent);
   }
 

@@ -73,7 +73,10 @@ class JoinExchangeTest {
             electors,
             "fast",
             List.of("n".repeat(1_500)),
-            Tiebreak.FENCE);
+            Tiebreak.FENCE,
+            false,
+            null,
+            null);
     List<byte[]> parts = received.answer(grant, random::nextBytes);
     assertThat(parts).hasSize(2).allMatch(part -> part.length <= Header.MAX_SMALL_DATAGRAM);
     assertThat(new String(parts.getFirst(), StandardCharsets.ISO_8859_1))

@@ -24,9 +24,6 @@ public sealed interface Change {
    */
   record Granted(GroupName group, Epoch epoch, Holder holder, @Nullable ReplicaSet replicas)
       implements OfGroup {
-    public Granted(GroupName group, Epoch epoch, Holder holder) {
-      this(group, epoch, holder, null);
-    }
   }
 
   /**
@@ -48,11 +45,6 @@ public sealed interface Change {
   record Released(
       GroupName group, Epoch epoch, Incarnation incarnation, Proof proof, long atMillis)
       implements OfGroup {
-
-    /** It demoted and said so. */
-    public Released(GroupName group, Epoch epoch, Incarnation incarnation) {
-      this(group, epoch, incarnation, new Proof.Demoted(), 0);
-    }
   }
 
   /** The holder's time is over and it may still be promoted: silence frees nothing any more (SAFETY E4). */
@@ -70,10 +62,6 @@ public sealed interface Change {
    * @param ownerLost it may have started a package, and joins {@link GroupState#lostOwners}. Needs level 2
    */
   record Lapsed(GroupName group, Epoch epoch, boolean ownerLost) implements OfGroup {
-
-    public Lapsed(GroupName group, Epoch epoch) {
-      this(group, epoch, false);
-    }
   }
 
   /** The holder has started the package, so its {@link GroupState#lostOwners} need no more fencing. */

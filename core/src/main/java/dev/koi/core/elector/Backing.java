@@ -19,9 +19,6 @@ public sealed interface Backing {
    * @param gateway null without {@code tiebreak gateway}
    */
   record Promises(int quorum, @Nullable GatewayVote gateway) implements Backing {
-    public Promises(int quorum) {
-      this(quorum, null);
-    }
   }
 
   /**
@@ -42,11 +39,6 @@ public sealed interface Backing {
     /** Without a tiebreak. */
     public Store(UUID cluster, RestoreGuard guard, List<NodeName> electors) {
       this(cluster, guard, electors, Generations.ALL, null);
-    }
-
-    /** Of the embedded store. */
-    public Store(UUID cluster) {
-      this(cluster, RestoreGuard.NONE, List.of());
     }
   }
 }

@@ -28,13 +28,6 @@ public record Decision(
     SortedMap<GroupName, RankingTimers> rankingTimers,
     SortedMap<GroupName, Optional<Preparation>> preparations) {
 
-  /** One that starts and stops no timer. */
-  public Decision(List<Change> changes, List<ElectorReason> reasons) {
-    this(
-        changes, reasons, PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty(),
-        PersistentMap.empty());
-  }
-
   public Decision {
     changes = List.copyOf(changes);
     reasons = List.copyOf(reasons);

@@ -212,11 +212,6 @@ public final class Elector {
         && isEndedByTime(situation, name);
   }
 
-  /** The elector of another backend that forbids every grant of the group; null if none does. */
-  public static @Nullable Obstacle otherBackend(Situation situation, GroupName name) {
-    return OtherBackend.obstacle(situation, name);
-  }
-
   /** Every group that is agreed, declared or reported. */
   static SortedSet<GroupName> known(Situation at) {
     SortedSet<GroupName> names = new TreeSet<>(at.agreed().groups().keySet());

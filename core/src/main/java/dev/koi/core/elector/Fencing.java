@@ -69,17 +69,7 @@ public final class Fencing {
       Predicate<NodeName> covers,
       Predicate<NodeName> diskOnly,
       int quorum,
-      Predicate<Peer> mayLead) {
-
-    /** With agents that switch machines off. */
-    public Means(
-        @Nullable Duration timeout,
-        Predicate<NodeName> covers,
-        int quorum,
-        Predicate<Peer> mayLead) {
-      this(timeout, covers, _ -> false, quorum, mayLead);
-    }
-  }
+      Predicate<Peer> mayLead) {}
 
   /** What the caller must do, in order. */
   public sealed interface Output {

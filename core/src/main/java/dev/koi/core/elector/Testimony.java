@@ -47,11 +47,6 @@ public final class Testimony {
     record TooEarly(Duration remaining) implements Verdict {}
   }
 
-  /** Judges what is said of a node. */
-  public static Verdict judge(Situation at, NodeId node, Proof.ConfirmedDead word) {
-    return judge(at, node, at.agreed().groups().keySet(), word);
-  }
-
   /** The same, for these groups only. */
   public static Verdict judge(
       Situation at, NodeId node, Iterable<GroupName> groups, Proof.ConfirmedDead word) {

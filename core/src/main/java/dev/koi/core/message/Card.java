@@ -77,22 +77,6 @@ public record Card(
         supportedLevel, false, null, false);
   }
 
-  /** Of a node that supports level 1 only. */
-  public Card(
-      Incarnation incarnation,
-      NodeName name,
-      boolean elector,
-      boolean runner,
-      int priority,
-      String version,
-      Duration uptime,
-      @Nullable Machine machine,
-      HighWater highWater) {
-    this(
-        incarnation, name, elector, runner, priority, version, uptime, machine, highWater,
-        FeatureLevel.INITIAL);
-  }
-
   public boolean supports(int level) {
     return supportedLevel >= level;
   }
@@ -116,13 +100,6 @@ public record Card(
     return new Card(
         incarnation, name, elector, runner, priority, version, uptime, machine, highWater, supportedLevel,
         diskFence, zone, isDistant, memoryBytes);
-  }
-
-  /** The same with so much memory. */
-  public Card withMemory(long bytes) {
-    return new Card(
-        incarnation, name, elector, runner, priority, version, uptime, machine, highWater, supportedLevel,
-        diskFence, zone, distant, bytes);
   }
 
   public NodeId id() {

@@ -6,10 +6,6 @@ import dev.koi.core.name.Epoch;
 /** What a runner does with the epoch that it holds. */
 public record Held(Epoch epoch, Timing timing, Phase phase, Continuity continuity) {
 
-  public Held(Epoch epoch, Timing timing, Phase phase) {
-    this(epoch, timing, phase, Continuity.STEADY);
-  }
-
   /** Whether it is promoted and does not serve, but may still resume. */
   public boolean isSuspended() {
     return phase == Phase.PROMOTED && continuity == Continuity.SUSPENDED;

@@ -176,12 +176,6 @@ public sealed interface Message {
       letters = List.copyOf(letters);
     }
 
-    /** One that is broadcast. */
-    public Pulse(
-        long start, long base, long pulse, long echo, Duration mute, Duration uptime, List<Duration> ages) {
-      this(start, base, pulse, echo, mute, uptime, ages, Duration.ZERO, Duration.ZERO, List.of());
-    }
-
     /** The same with these {@link #letters}. */
     public Pulse carrying(List<Letter> others) {
       return new Pulse(start, base, pulse, echo, mute, uptime, ages, interval, pause, others);

@@ -22,11 +22,6 @@ public sealed interface StateSync extends Message.Sync {
     public Changes {
       changes = List.copyOf(changes);
     }
-
-    /** Without omissions. */
-    public Changes(long base, List<Bytes> changes) {
-      this(base, changes, null);
-    }
   }
 
   /**

@@ -51,9 +51,6 @@ public sealed interface RaftInput {
    * @param pause how much later than usual it will be heard again
    */
   record LeaderHeard(MemberId leader, long term, Duration pause) implements RaftInput {
-    public LeaderHeard(MemberId leader, long term) {
-      this(leader, term, Duration.ZERO);
-    }
   }
 
   /**
@@ -64,10 +61,6 @@ public sealed interface RaftInput {
    * @param pause how much later than usual they will be asked again
    */
   record Beat(Moment next, Map<MemberId, Moment> followers, Duration pause) implements RaftInput {
-
-    public Beat(Moment next, Map<MemberId, Moment> followers) {
-      this(next, followers, Duration.ZERO);
-    }
 
     public Beat {
       followers = Collections.unmodifiableSortedMap(new TreeMap<>(followers));

@@ -63,9 +63,6 @@ public sealed interface RaftMessage {
    * @param token see {@link PairState#token}
    */
   record Accepted(long received, long match, @Nullable Ask answered, long token) implements RaftMessage {
-    public Accepted(long received, long match, @Nullable Ask answered) {
-      this(received, match, answered, 0);
-    }
   }
 
   /**

@@ -28,11 +28,6 @@ public record RaftSettings(UUID cluster, MemberId self, Pace pace, Limits limits
       }
     }
 
-    /** Without a delay. */
-    public Pace(Duration heartbeat, Duration shortest, Duration longest) {
-      this(heartbeat, shortest, longest, Duration.ZERO);
-    }
-
     /** One between the two, and the delay. */
     Duration timeout(long draw) {
       long spread = longest.toNanos() - shortest.toNanos() + 1;

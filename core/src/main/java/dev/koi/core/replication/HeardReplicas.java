@@ -32,14 +32,6 @@ public record HeardReplicas(
     zones = Collections.unmodifiableSortedMap(new TreeMap<>(zones));
   }
 
-  /** With all paths intact. */
-  public HeardReplicas(
-      SortedMap<Replica, ReplicaReport> reports,
-      SortedSet<Replica> others,
-      SortedMap<Replica, ZoneName> zones) {
-    this(reports, others, zones, new TreeMap<>());
-  }
-
   public @Nullable ReplicaReport report(Replica node) {
     return reports.get(node);
   }

@@ -36,11 +36,6 @@ public record ReplicationPolicy(
     this(syncReplicas, blocks, hasSyncScript, mayAcknowledge, maxLag, OtherZone.PREFER);
   }
 
-  /** Of a synchronous replica without restrictions. */
-  public ReplicationPolicy(int syncReplicas, boolean blocks, boolean hasSyncScript) {
-    this(syncReplicas, blocks, hasSyncScript, true, null);
-  }
-
   /** Whether koi cannot let the master go on with fewer standbys. */
   public boolean waitsForLostStandbys() {
     return blocks || !hasSyncScript;

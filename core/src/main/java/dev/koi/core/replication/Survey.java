@@ -40,16 +40,8 @@ public record Survey(
    *
    * @param vacancy the epoch that has ended; answers for another one do not count
    * @param expected the nodes without a report that a first grant waits for
+   * @param superseded a later store is known to have had a master of the group
    */
-  public static Survey of(
-      @Nullable ReplicaSet agreed,
-      Epoch vacancy,
-      HeardReplicas heard,
-      SortedMap<NodeName, Condition> expected) {
-    return of(agreed, vacancy, heard, expected, false);
-  }
-
-  /** The same; {@code superseded}: a later store is known to have had a master of the group. */
   public static Survey of(
       @Nullable ReplicaSet agreed,
       Epoch vacancy,

@@ -35,17 +35,6 @@ public record GroupSnapshot(
     outsideBaseTree = List.copyOf(outsideBaseTree);
   }
 
-  /** As a daemon before feature level 6 describes it. */
-  public GroupSnapshot(
-      GroupName group,
-      Folder folder,
-      @Nullable HeldLease lease,
-      List<ServiceSnapshot> services,
-      List<String> leftovers,
-      @Nullable ReplicaSnapshot replica) {
-    this(group, folder, lease, services, leftovers, replica, List.of());
-  }
-
   /** Where its services are. */
   public record Folder(GroupSpec.Type type, String path, String workingDir) {}
 

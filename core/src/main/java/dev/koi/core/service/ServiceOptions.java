@@ -154,11 +154,6 @@ public record ServiceOptions(
       return !promotable || !synchronous || maxFailoverLag != null;
     }
 
-    /** As the file says them, before the folder was searched for scripts. */
-    public Replicated(int syncReplicas, boolean blockWithoutStandbys) {
-      this(syncReplicas, blockWithoutStandbys, List.of());
-    }
-
     public boolean has(ReplicaAction script) {
       return scripts.contains(script);
     }

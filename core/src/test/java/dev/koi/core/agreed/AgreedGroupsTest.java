@@ -34,7 +34,7 @@ class AgreedGroupsTest {
   private static final GroupName DEFAULT = GroupName.DEFAULT;
 
   private final Agreed held = agreed(new Change.Granted(DB, ONE, holder("a"), replicas(1, 1)));
-  private final Agreed vacant = held.replay(new Change.Lapsed(DB, ONE));
+  private final Agreed vacant = held.replay(new Change.Lapsed(DB, ONE, false));
 
   @Test
   void aChangeThatWasDecidedOnAnotherStateIsRefused() {

@@ -19,7 +19,7 @@ class AgreedTest {
   private static final Holder A = new Holder(run("a"), Profile.FAST.lease());
   private static final Holder B = new Holder(run("b"), Profile.FAST.lease());
   private static final Agreed HELD_5 =
-      Agreed.EMPTY.replay(new Change.Granted(DB, epoch(5), A));
+      Agreed.EMPTY.replay(new Change.Granted(DB, epoch(5), A, null));
 
   @Test
   void aGrantNamesHolderAndEpochInOneStep() {
@@ -31,14 +31,14 @@ class AgreedTest {
 
   @Test
   void aHeldGroupIsNotGranted() {
-    refused(HELD_5, new Change.Granted(DB, epoch(6), B), "granted while held");
+    refused(HELD_5, new Change.Granted(DB, epoch(6), B, null), "granted while held");
   }
 
   @Test
   void aGrantOfAnEpochOfThePastIsRefused() {
-    Agreed vacant = HELD_5.replay(new Change.Lapsed(DB, epoch(5)));
-    refused(vacant, new Change.Granted(DB, epoch(5), B), "epochs only grow");
-    refused(vacant, new Change.Granted(DB, epoch(4), B), "epochs only grow");
+    Agreed vacant = HELD_5.replay(new Change.Lapsed(DB, epoch(5), false));
+    refused(vacant, new Change.Granted(DB, epoch(5), B, null), "epochs only grow");
+    refused(vacant, new Change.Granted(DB, epoch(4), B, null), "epochs only grow");
   }
 
   @Test
@@ -51,21 +51,21 @@ class AgreedTest {
 
   @Test
   void aReleaseNamesGroupEpochAndIncarnation() {
-    Agreed vacant = HELD_5.replay(new Change.Released(DB, epoch(5), run("a")));
+    Agreed vacant = HELD_5.replay(new Change.Released(DB, epoch(5), run("a"), new Proof.Demoted(), 0));
     assertThat(vacant.group(DB).holder()).isNull();
     assertThat(vacant.group(DB).epoch()).isEqualTo(epoch(5));
     String notHolder = "released by another than the holder";
-    refused(HELD_5, new Change.Released(DB, epoch(4), run("a")), "released another epoch");
-    refused(HELD_5, new Change.Released(DB, epoch(5), run("b")), notHolder);
-    refused(HELD_5, new Change.Released(DB, epoch(5), run("a", 2)), notHolder);
-    refused(vacant, new Change.Released(DB, epoch(5), run("a")), notHolder);
+    refused(HELD_5, new Change.Released(DB, epoch(4), run("a"), new Proof.Demoted(), 0), "released another epoch");
+    refused(HELD_5, new Change.Released(DB, epoch(5), run("b"), new Proof.Demoted(), 0), notHolder);
+    refused(HELD_5, new Change.Released(DB, epoch(5), run("a", 2), new Proof.Demoted(), 0), notHolder);
+    refused(vacant, new Change.Released(DB, epoch(5), run("a"), new Proof.Demoted(), 0), notHolder);
   }
 
   @Test
   void onlyTheEpochThatIsHeldLapses() {
-    Change lapsed = new Change.Lapsed(DB, epoch(5));
+    Change lapsed = new Change.Lapsed(DB, epoch(5), false);
     assertThat(HELD_5.replay(lapsed).group(DB).holder()).isNull();
-    refused(HELD_5, new Change.Lapsed(DB, epoch(4)), "another epoch lapsed");
+    refused(HELD_5, new Change.Lapsed(DB, epoch(4), false), "another epoch lapsed");
     refused(HELD_5.replay(lapsed), lapsed, "lapsed though nobody holds it");
   }
 
@@ -74,14 +74,14 @@ class AgreedTest {
     Agreed doubted = HELD_5.replay(new Change.Unconfirmed(DB, epoch(5), run("a")));
     assertThat(doubted.group(DB).unconfirmed()).isTrue();
     assertThat(doubted.group(DB).holder()).isEqualTo(A);
-    refused(doubted, new Change.Lapsed(DB, epoch(5)), "lapsed though it is unconfirmed");
+    refused(doubted, new Change.Lapsed(DB, epoch(5), false), "lapsed though it is unconfirmed");
     Agreed recalled = doubted.replay(new Change.Recalled(DB, epoch(5), Recall.MANUAL));
     Agreed steered = recalled.replay(new Change.Steered(DB, true, null));
     Agreed armed = steered.replay(new Change.Armed(DB, epoch(5), new Arming(2, true)));
     assertThat(armed.group(DB).unconfirmed()).isTrue();
-    Agreed vacant = doubted.replay(new Change.Released(DB, epoch(5), run("a")));
+    Agreed vacant = doubted.replay(new Change.Released(DB, epoch(5), run("a"), new Proof.Demoted(), 0));
     assertThat(vacant.group(DB).unconfirmed()).isFalse();
-    Agreed next = vacant.replay(new Change.Granted(DB, epoch(6), B));
+    Agreed next = vacant.replay(new Change.Granted(DB, epoch(6), B, null));
     assertThat(next.group(DB).unconfirmed()).isFalse();
     refused(next, new Change.Unconfirmed(DB, epoch(5), run("a")), "another epoch is unconfirmed");
   }
@@ -92,7 +92,7 @@ class AgreedTest {
     refused(HELD_5, new Change.Unconfirmed(DB, epoch(4), run("a")), "another epoch is unconfirmed");
     refused(HELD_5, new Change.Unconfirmed(DB, epoch(5), run("b")), notHolder);
     refused(HELD_5, new Change.Unconfirmed(DB, epoch(5), run("a", 2)), notHolder);
-    Agreed vacant = HELD_5.replay(new Change.Lapsed(DB, epoch(5)));
+    Agreed vacant = HELD_5.replay(new Change.Lapsed(DB, epoch(5), false));
     refused(vacant, new Change.Unconfirmed(DB, epoch(5), run("a")), notHolder);
   }
 
@@ -100,7 +100,7 @@ class AgreedTest {
   void whatIsBeingFencedEndsByProofAlone() {
     Agreed fencing = HELD_5.replay(new Change.Fencing(DB, epoch(5), run("a")));
     assertThat(fencing.group(DB).fencing()).isTrue();
-    refused(fencing, new Change.Lapsed(DB, epoch(5)), "lapsed though it is being fenced");
+    refused(fencing, new Change.Lapsed(DB, epoch(5), false), "lapsed though it is being fenced");
     refused(HELD_5, new Change.Fencing(DB, epoch(5), run("a", 2)), "fenced another than the holder");
     refused(HELD_5, new Change.Fencing(DB, epoch(4), run("a")), "fenced another than the holder");
     Agreed vacant =
@@ -117,7 +117,7 @@ class AgreedTest {
     Agreed fencing = HELD_5.replay(new Change.Fencing(DB, epoch(5), run("a")));
     assertThat(fencing.fenceTargets()).containsExactly(node("a"));
     refused(fencing, new Change.Spared(node("a")), "spared though it is being fenced");
-    Agreed back = fencing.replay(new Change.Released(DB, epoch(5), run("a")));
+    Agreed back = fencing.replay(new Change.Released(DB, epoch(5), run("a"), new Proof.Demoted(), 0));
     assertThat(back.group(DB).fencing()).isFalse();
     assertThat(back.fenceTargets()).containsExactly(node("a"));
     assertThat(back.replay(new Change.Spared(node("a"))).fenceTargets()).isEmpty();
@@ -128,7 +128,7 @@ class AgreedTest {
     Change recalled = new Change.Recalled(DB, epoch(5), Recall.MOVE);
     assertThat(HELD_5.replay(recalled).group(DB).recall()).isEqualTo(Recall.MOVE);
     refused(HELD_5, new Change.Recalled(DB, epoch(4), Recall.MOVE), "recalled another epoch");
-    Agreed vacant = HELD_5.replay(new Change.Lapsed(DB, epoch(5)));
+    Agreed vacant = HELD_5.replay(new Change.Lapsed(DB, epoch(5), false));
     refused(vacant, recalled, "recalled from nobody");
   }
 
@@ -139,8 +139,8 @@ class AgreedTest {
             List.of(
                 new Change.Steered(DB, false, node("b")),
                 new Change.Recalled(DB, epoch(5), Recall.MOVE),
-                new Change.Released(DB, epoch(5), run("a")),
-                new Change.Granted(DB, epoch(6), B)));
+                new Change.Released(DB, epoch(5), run("a"), new Proof.Demoted(), 0),
+                new Change.Granted(DB, epoch(6), B, null)));
     assertThat(next.group(DB))
         .isEqualTo(
             new GroupState(
@@ -151,10 +151,10 @@ class AgreedTest {
   void theSameChangesMakeTheSameState() {
     List<Change> changes =
         List.of(
-            new Change.Granted(DB, epoch(1), A),
+            new Change.Granted(DB, epoch(1), A, null),
             new Change.Steered(new GroupName("web"), true, null),
-            new Change.Released(DB, epoch(1), run("a")),
-            new Change.Granted(DB, epoch(2), B));
+            new Change.Released(DB, epoch(1), run("a"), new Proof.Demoted(), 0),
+            new Change.Granted(DB, epoch(2), B, null));
     assertThat(Agreed.EMPTY.replay(changes)).isEqualTo(Agreed.EMPTY.replay(List.copyOf(changes)));
     assertThat(Agreed.EMPTY.replay(changes).revision()).isEqualTo(4);
   }

@@ -31,7 +31,7 @@ class GrantScopeTest {
     Agreed agreed =
         Agreed.EMPTY.replay(
             List.of(
-                new Change.Granted(GroupName.DEFAULT, Cast.epoch(1), holder),
+                new Change.Granted(GroupName.DEFAULT, Cast.epoch(1), holder, null),
                 new Change.LevelRaised(FeatureLevel.GROUPS),
                 declared("address 10.0.0.1"),
                 declared()));

@@ -54,7 +54,7 @@ public final class Specs {
 
   /** The grant of epoch 1. */
   public static Change granted(GroupName group, String letter) {
-    return new Change.Granted(group, new Epoch(1), holder(letter));
+    return new Change.Granted(group, new Epoch(1), holder(letter), null);
   }
 
   /** Master a replicates synchronously to b. */

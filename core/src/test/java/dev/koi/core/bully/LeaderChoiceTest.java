@@ -3,6 +3,7 @@ package dev.koi.core.bully;
 import static dev.koi.core.name.Cast.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.message.Card;
@@ -127,7 +128,8 @@ class LeaderChoiceTest {
             "1",
             Duration.ZERO,
             null,
-            HighWater.NONE);
+            HighWater.NONE,
+            FeatureLevel.INITIAL);
     List<NodeId> ids = Stream.of(hears).map(Cast::node).toList();
     return new Heartbeat(card, claim, null, List.of(), Duration.ZERO, ids, 0, 0, null)
         .every(interval);

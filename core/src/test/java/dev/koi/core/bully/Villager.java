@@ -1,5 +1,6 @@
 package dev.koi.core.bully;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
@@ -52,7 +53,7 @@ final class Villager {
             "1",
             Duration.ZERO,
             null,
-            HighWater.NONE);
+            HighWater.NONE, FeatureLevel.INITIAL);
     this.bully = Bully.begin(now);
     this.beaten = now.minus(HEARTBEAT);
   }

@@ -44,7 +44,7 @@ final class Chamber {
     ElectorSettings settings =
         new ElectorSettings(
             Cast.node("a"),
-            new Backing.Promises(subjects.size() / 2 + 1),
+            new Backing.Promises(subjects.size() / 2 + 1, null),
             BEAT,
             Subject.FAST,
             Duration.ZERO,

@@ -10,6 +10,7 @@ import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Pledge;
 import dev.koi.core.agreed.Proof;
 import dev.koi.core.bully.PromiseBook;
+import dev.koi.core.etcd.RestoreGuard;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.lease.Arming;
 import dev.koi.core.lease.GroupClass;
@@ -88,7 +89,7 @@ final class Court {
   private @Nullable Released freed;
   private @Nullable Class<?> waits;
   private boolean everyone;
-  private Backing backing = new Backing.Promises(0);
+  private Backing backing = new Backing.Promises(0, null);
   private Timing offered = Subject.FAST;
   private Duration tolerance = Duration.ZERO;
   private Duration delay = Duration.ZERO;
@@ -100,8 +101,8 @@ final class Court {
     said.clear();
     String more = words.length > 1 ? words[1] : "";
     switch (words[0]) {
-      case "quorum" -> backing = new Backing.Promises(Integer.parseInt(more));
-      case "store" -> backing = new Backing.Store(Subject.STORE);
+      case "quorum" -> backing = new Backing.Promises(Integer.parseInt(more), null);
+      case "store" -> backing = new Backing.Store(Subject.STORE, RestoreGuard.NONE, List.of());
       case "tolerance" -> tolerance = millis(more);
       case "delay" -> delay = millis(more);
       case "class" ->
@@ -114,7 +115,7 @@ final class Court {
       case "agreed" -> {
         Holder holder = new Holder(run(words[2]), offered, Subject.machine(words[2]), null);
         Epoch epoch = new Epoch(Long.parseLong(more));
-        agreed = agreed.replay(new Change.Granted(DEFAULT, epoch, holder));
+        agreed = agreed.replay(new Change.Granted(DEFAULT, epoch, holder, null));
       }
       case "lead" -> {
         Moment confirmed = more.isEmpty() ? now() : now().minus(millis(more));
@@ -192,7 +193,7 @@ final class Court {
     }
     Situation at = situation(term);
     Proof.ConfirmedDead word = new Proof.ConfirmedDead("root", "it burnt");
-    Testimony.Verdict verdict = Testimony.judge(at, Cast.node(name), word);
+    Testimony.Verdict verdict = Testimony.judge(at, Cast.node(name), at.agreed().groups().keySet(), word);
     if (verdict instanceof Testimony.Verdict.Believed believed) {
       believed.changes().forEach(this::commit);
       say(new ElectorReason.Released(DEFAULT, agreed.group(DEFAULT).epoch(), Cast.node(name), word));
@@ -331,7 +332,7 @@ final class Court {
 
   private void released(Released word) {
     subjects.values().forEach(s -> s.book = s.book.released(word));
-    commit(new Change.Released(DEFAULT, word.epoch(), word.holder()));
+    commit(new Change.Released(DEFAULT, word.epoch(), word.holder(), new Proof.Demoted(), 0));
     say(new ElectorReason.Released(DEFAULT, word.epoch(), word.holder().node(), new Proof.Demoted()));
   }
 

@@ -3,6 +3,7 @@ package dev.koi.core.elector;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.Proof;
 import dev.koi.core.elector.Fencing.Failure;
 import dev.koi.core.elector.Fencing.Output;
 import dev.koi.core.name.Cast;
@@ -133,7 +134,7 @@ class FencingTest extends FencingCase {
 
   @Test
   void aLeaderWithoutAnAgentSaysSoAndHandsOver() {
-    means = new Fencing.Means(TIMEOUT, _ -> false, 2, _ -> true);
+    means = new Fencing.Means(TIMEOUT, _ -> false, _ -> false, 2, _ -> true);
     loseB();
     assertThat(fencing.failure(DB)).isEqualTo(new Failure.NoAgent(new NodeName("b")));
     assertThat(outputs).singleElement().isInstanceOf(Output.HandOver.class);
@@ -160,7 +161,8 @@ class FencingTest extends FencingCase {
   @Test
   void aNewLeaderWaitsOutTheAgentsOfItsPredecessor() {
     cluster.commit(new Change.Fencing(DB, state(DB).epoch(), Cast.run("b")));
-    cluster.commit(new Change.Released(DB, state(DB).epoch(), Cast.run("b")));
+    cluster.commit(
+        new Change.Released(DB, state(DB).epoch(), Cast.run("b"), new Proof.Demoted(), 0));
     fencing = new Fencing(100);
     pass(15_000);
     assertThat(cluster.agreed.fenceTargets()).containsExactly(Cast.node("b"));
@@ -171,8 +173,9 @@ class FencingTest extends FencingCase {
   @Test
   void aNewLeaderWithoutAgentsWaitsForTheLongestTimeOutThatItsPredecessorMayHave() {
     cluster.commit(new Change.Fencing(DB, state(DB).epoch(), Cast.run("b")));
-    cluster.commit(new Change.Released(DB, state(DB).epoch(), Cast.run("b")));
-    means = new Fencing.Means(null, _ -> false, 2, _ -> true);
+    cluster.commit(
+        new Change.Released(DB, state(DB).epoch(), Cast.run("b"), new Proof.Demoted(), 0));
+    means = new Fencing.Means(null, _ -> false, _ -> false, 2, _ -> true);
 
     assertThat(leadAfter(0)).isEmpty();
     assertThat(leadAfter(605)).isEmpty();
@@ -251,7 +254,7 @@ class FencingTest extends FencingCase {
     ElectorSettings settings = Peers.settings(leader, at.settings().backing());
     Situation there =
         new Situation(settings, at.agreed(), at.heard(), at.leadership(), true, at.now(), 0);
-    Fencing.Means noAgent = new Fencing.Means(null, _ -> false, 2, _ -> true);
+    Fencing.Means noAgent = new Fencing.Means(null, _ -> false, _ -> false, 2, _ -> true);
 
     assertThat(fencing.lead(there, 1, cluster.pending, noAgent))
         .containsExactly(new Output.HandOver(at.heard().peer(Cast.node(next))));

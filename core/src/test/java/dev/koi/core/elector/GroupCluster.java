@@ -11,7 +11,9 @@ import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.PendingChanges;
+import dev.koi.core.agreed.Proof;
 import dev.koi.core.agreed.Wish;
+import dev.koi.core.etcd.RestoreGuard;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Profile;
@@ -109,7 +111,7 @@ final class GroupCluster {
   private final ElectorSettings settings =
       new ElectorSettings(
           Cast.node("a"),
-          new Backing.Store(Subject.STORE),
+          new Backing.Store(Subject.STORE, RestoreGuard.NONE, List.of()),
           Duration.ofMillis(40),
           Profile.FAST.lease(),
           Duration.ofMillis(500),
@@ -297,7 +299,8 @@ final class GroupCluster {
             "1",
             uptime,
             Subject.machine(name),
-            node.recorded);
+            node.recorded,
+            FeatureLevel.INITIAL);
     Claim claim =
         name.equals("a") ? new Claim.Leading(3, true, 1) : new Claim.Following(Cast.node("a"));
     Seat seat = node.elector ? new Seat(Cast.node(name).uuid(), Subject.STORE, true) : null;
@@ -317,7 +320,9 @@ final class GroupCluster {
           new Held(state.epoch(), holder.timing(), Held.Phase.PROMOTED, worker.continuity);
       term = term.renewed(group, now()).confirmed(group, false, now());
       if (state.recall() != null && !worker.stuck && !pending.blocks(group)) {
-        propose(new Change.Released(group, state.epoch(), holder.incarnation()));
+        propose(
+            new Change.Released(
+                group, state.epoch(), holder.incarnation(), new Proof.Demoted(), 0));
       }
     }
     return new GroupReport(

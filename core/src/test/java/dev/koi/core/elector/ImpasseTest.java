@@ -3,6 +3,7 @@ package dev.koi.core.elector;
 import static dev.koi.core.name.GroupName.DEFAULT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.name.Cast;
@@ -16,8 +17,8 @@ import org.junit.jupiter.api.Test;
 class ImpasseTest {
 
   private static final Decision NOBODY =
-      new Decision(List.of(), List.of(new Waiting(DEFAULT, new Obstacle.NoCandidate())));
-  private static final Decision SOMEBODY = new Decision(List.of(), List.of());
+      new Decision(List.of(), List.of(new Waiting(DEFAULT, new Obstacle.NoCandidate())), PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
+  private static final Decision SOMEBODY = new Decision(List.of(), List.of(), PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
   private static final Duration AT_ONCE = Duration.ZERO;
   private static final Duration TWO_SECONDS = Duration.ofSeconds(2);
   private static final Duration BREATH = Duration.ofMillis(1);

@@ -13,6 +13,7 @@ import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Holder;
+import dev.koi.core.agreed.Proof;
 import dev.koi.core.agreed.Recall;
 import dev.koi.core.elector.LeaseServer.Confirmation;
 import dev.koi.core.elector.LeaseServer.Mode;
@@ -50,11 +51,11 @@ class LeaseServerTest {
       Agreed.EMPTY.replay(
           List.of(
               new Change.LevelRaised(FeatureLevel.GROUPS),
-              new Change.Granted(DB, epoch(2), new Holder(run("b"), TIMING)),
-              new Change.Granted(WEB, epoch(5), new Holder(run("b"), TIMING))));
+              new Change.Granted(DB, epoch(2), new Holder(run("b"), TIMING), null),
+              new Change.Granted(WEB, epoch(5), new Holder(run("b"), TIMING), null)));
   private HighWater saved = HighWater.of(agreed);
   private Heard heard = Heard.NOBODY;
-  private Backing backing = new Backing.Store(Subject.STORE);
+  private Backing backing = new Backing.Store(Subject.STORE, RestoreGuard.NONE, List.of());
 
   @ParameterizedTest
   @EnumSource
@@ -91,7 +92,7 @@ class LeaseServerTest {
   void aHolderThatIsBeingFencedOrWasReplacedGetsNoLease(Mode mode) {
     LeaseServer server = new LeaseServer(mode);
     agreed = agreed.replay(new Change.Fencing(DB, epoch(2), run("b")));
-    agreed = agreed.replay(new Change.Lapsed(WEB, epoch(5)));
+    agreed = agreed.replay(new Change.Lapsed(WEB, epoch(5), false));
 
     assertThat(server.confirmed(leading(), List.of(confirmed(OF_DB), confirmed(OF_WEB)))).isEmpty();
     assertThat(server.renew(leading(), node("b"), List.of(OF_DB, OF_WEB)))
@@ -174,7 +175,7 @@ class LeaseServerTest {
 
     assertThat(
             proposals(server.released(leading(), node("b"), new Released(DB, epoch(2), run("b")))))
-        .containsExactly(new Change.Released(DB, epoch(2), run("b")));
+        .containsExactly(new Change.Released(DB, epoch(2), run("b"), new Proof.Demoted(), 0));
     assertThat(
             proposals(
                 server.unconfirmed(leading(), node("b"), new Unconfirmed(DB, epoch(2), run("b")))))
@@ -256,7 +257,7 @@ class LeaseServerTest {
   }
 
   private void holderReports(Held.Phase phase) {
-    Held held = new Held(epoch(2), TIMING, phase);
+    Held held = new Held(epoch(2), TIMING, phase, Held.Continuity.STEADY);
     heard = Peers.reporting(heard, "b", Peers.report(held, List.of()), NOW);
   }
 

@@ -7,6 +7,7 @@ import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
+import dev.koi.core.agreed.Proof;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import java.util.List;
@@ -63,8 +64,8 @@ class LostOwnersTest {
 
     GroupState state =
         held.replay(new Change.Lapsed(PKG, FIRST, true))
-            .replay(new Change.Granted(PKG, SECOND, b))
-            .replay(new Change.Released(PKG, SECOND, b.incarnation()))
+            .replay(new Change.Granted(PKG, SECOND, b, null))
+            .replay(new Change.Released(PKG, SECOND, b.incarnation(), new Proof.Demoted(), 0))
             .group(PKG);
 
     assertThat(state.needsFenceBy(node("b"))).isTrue();

@@ -2,6 +2,7 @@ package dev.koi.core.elector;
 
 import static java.time.Duration.ZERO;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.lease.Safeguards;
@@ -29,7 +30,9 @@ final class Peers {
 
   static Heartbeat heartbeat(Incarnation run, Machine machine, Promise... promises) {
     NodeName name = new NodeName(Cast.letter(run.node()));
-    Card card = new Card(run, name, true, true, 0, "1", ZERO, machine, HighWater.NONE);
+    Card card =
+        new Card(
+            run, name, true, true, 0, "1", ZERO, machine, HighWater.NONE, FeatureLevel.INITIAL);
     Claim claim = new Claim.Following(Cast.node("a"));
     return new Heartbeat(card, claim, null, List.of(promises), ZERO, List.of(), 0, 0, null);
   }

@@ -14,6 +14,7 @@ import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Proof;
 import dev.koi.core.elector.LeaseServer.Mode;
 import dev.koi.core.elector.LeaseServer.Output;
+import dev.koi.core.etcd.RestoreGuard;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Timing;
@@ -176,7 +177,7 @@ class ReleaseEvidenceTest {
     return Agreed.EMPTY.replay(
         List.of(
             new Change.LevelRaised(FeatureLevel.GROUPS),
-            new Change.Granted(DB, epoch(2), new Holder(run("b"), timing, HOME, null))));
+            new Change.Granted(DB, epoch(2), new Holder(run("b"), timing, HOME, null), null)));
   }
 
   private void hear(String run, String machine, long forMillis) {
@@ -188,7 +189,8 @@ class ReleaseEvidenceTest {
     Moment elected = ago(9000);
     Leadership term =
         Leadership.begin(agreed, elected, elected, elected).renewed(DB, ago(renewedAgo));
-    ElectorSettings settings = Peers.settings("a", new Backing.Store(Subject.STORE));
+    ElectorSettings settings =
+        Peers.settings("a", new Backing.Store(Subject.STORE, RestoreGuard.NONE, List.of()));
     Situation at = new Situation(settings, agreed, heard, term, true, NOW, WALL_MILLIS);
     return new LeaseView(true, node("a"), true, agreed, heard, at, HighWater.NONE, NOW);
   }

@@ -10,6 +10,7 @@ import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.PendingChanges;
+import dev.koi.core.agreed.Proof;
 import dev.koi.core.etcd.RestoreGuard;
 import dev.koi.core.etcd.RestoreRules;
 import dev.koi.core.heard.Heard;
@@ -212,7 +213,8 @@ final class ReplicatedCluster {
         sync = Integer.parseInt(word.substring("sync=".length()));
       }
     }
-    policy = new ReplicationPolicy(sync, words.contains("block"), !words.contains("nosync"));
+    policy =
+        new ReplicationPolicy(sync, words.contains("block"), !words.contains("nosync"), true, null);
     words.stream()
         .filter(word -> word.startsWith("lag="))
         .forEach(word -> limitLag(word.substring("lag=".length())));
@@ -465,7 +467,8 @@ final class ReplicatedCluster {
     term = term.renewed(DB, now()).confirmed(DB, false, now());
     if (node.replays && state.recall() == null) {
       node.beginReplay(set);
-      return new Held(state.epoch(), settings.timing(), Held.Phase.PROMOTING);
+      return new Held(
+          state.epoch(), settings.timing(), Held.Phase.PROMOTING, Held.Continuity.STEADY);
     }
     if (fresh && set != null && node.position().reaches(set.start())) {
       if (lossAccepted) {
@@ -481,12 +484,14 @@ final class ReplicatedCluster {
     if (state.recall() != null || (set != null && node.promoted == null)) {
       node.detach();
       if (!pending.blocks(DB)) {
-        propose(new Change.Released(DB, state.epoch(), state.holder().incarnation()));
+        propose(
+            new Change.Released(
+                DB, state.epoch(), state.holder().incarnation(), new Proof.Demoted(), 0));
       }
     } else if (set != null && !node.slow) {
       node.sync(set.sync());
     }
-    return new Held(state.epoch(), settings.timing(), Held.Phase.PROMOTED);
+    return new Held(state.epoch(), settings.timing(), Held.Phase.PROMOTED, Held.Continuity.STEADY);
   }
 
   private void report(ModelDatabase node, Held held) {
@@ -509,7 +514,8 @@ final class ReplicatedCluster {
                 "1",
                 uptime,
                 Subject.machine(name),
-                HighWater.NONE)
+                HighWater.NONE,
+                FeatureLevel.INITIAL)
             .inZone(node.zone)
             .withDistant(node.distant);
     UUID member = Cast.node(name).uuid();

@@ -163,7 +163,7 @@ class ServiceComparisonTest {
     List<String> words = List.of(text.split(" ", -1));
     if (words.contains("master")) {
       Holder holder = new Holder(Cast.run(name), Subject.FAST);
-      agreed = agreed.replay(new Change.Granted(DB, Cast.epoch(1), holder));
+      agreed = agreed.replay(new Change.Granted(DB, Cast.epoch(1), holder, null));
     }
     boolean lacks = words.contains("lack");
     var service = new ServiceReport(SERVICE, ServiceState.STARTED, null, false, null);

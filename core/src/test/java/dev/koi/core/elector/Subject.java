@@ -1,6 +1,7 @@
 package dev.koi.core.elector;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Holder;
@@ -145,7 +146,7 @@ final class Subject {
             "1",
             now.since(began).multipliedBy(ratePercent).dividedBy(100),
             machine,
-            highWater);
+            highWater, FeatureLevel.INITIAL);
     return new Heartbeat(
         card,
         claim,
@@ -165,7 +166,7 @@ final class Subject {
       return new Report(pulse, List.of(), guards);
     }
     Held holds =
-        held == null ? null : new Held(held, FAST, idle ? Held.Phase.GRANTED : Held.Phase.PROMOTED);
+        held == null ? null : new Held(held, FAST, idle ? Held.Phase.GRANTED : Held.Phase.PROMOTED, Held.Continuity.STEADY);
     NodeState state = held != null ? NodeState.MASTER : ready ? NodeState.SLAVE : NodeState.LIVE;
     Duration ago = failed == null ? null : now.since(failed);
     return new Report(

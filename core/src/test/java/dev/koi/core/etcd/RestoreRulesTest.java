@@ -40,7 +40,7 @@ class RestoreRulesTest {
   private static final Agreed AGREED =
       Agreed.EMPTY.replay(
           new Change.Granted(
-              GROUP, HELD, new Holder(RUN, Profile.FAST.lease(), null, new NodeName("a"))));
+              GROUP, HELD, new Holder(RUN, Profile.FAST.lease(), null, new NodeName("a")), null));
 
   private static Heard heard(Epoch held, Held.Phase phase, HighWater recorded) {
     Card card =
@@ -54,7 +54,7 @@ class RestoreRulesTest {
             NodeState.ELECTOR,
             held,
             Epoch.NONE,
-            new Held(held, Profile.FAST.lease(), phase),
+            new Held(held, Profile.FAST.lease(), phase, Held.Continuity.STEADY),
             true,
             false,
             false,

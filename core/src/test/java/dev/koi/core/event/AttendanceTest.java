@@ -2,6 +2,7 @@ package dev.koi.core.event;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.message.Card;
@@ -49,7 +50,7 @@ class AttendanceTest {
   private static Heartbeat heartbeat(Duration uptime) {
     Card card =
         new Card(
-            Cast.run("b"), new NodeName("b"), true, true, 0, "1", uptime, null, HighWater.NONE);
+            Cast.run("b"), new NodeName("b"), true, true, 0, "1", uptime, null, HighWater.NONE, FeatureLevel.INITIAL);
     return new Heartbeat(
         card, new Claim.Following(Cast.node("a")), null, List.of(), Duration.ZERO, List.of(), 1, 0, null);
   }

@@ -81,7 +81,7 @@ class CourseTest {
   }
 
   private void at(long millis, @Nullable Phase phase, @Nullable GiveUp why) {
-    Held held = phase == null ? null : new Held(EPOCH, Profile.NORMAL.lease(), phase);
+    Held held = phase == null ? null : new Held(EPOCH, Profile.NORMAL.lease(), phase, Held.Continuity.STEADY);
     at(millis, new Course.Hold(held, why));
   }
 

@@ -129,7 +129,7 @@ class HandoverStateTest {
             List.of(),
             false);
     var folder = new GroupSnapshot.Folder(GroupSpec.Type.SCRIPT, "/etc/" + name, "/");
-    return new GroupSnapshot(name, folder, lease, List.of(service), List.of(), null);
+    return new GroupSnapshot(name, folder, lease, List.of(service), List.of(), null, List.of());
   }
 
   private static HandoverState state(GroupSnapshot... groups) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.lease.Profile;
@@ -72,7 +73,7 @@ class HeardTest {
   void whoHoldsAGroupIsToldOfThoughItIsNoElector() {
     Heard more = heard.heartbeat(heartbeat("c", false), BEGIN).heartbeat(heartbeat("d", false), BEGIN);
     Holder holder = new Holder(Cast.run("d"), Profile.FAST.lease());
-    Agreed agreed = Agreed.EMPTY.replay(new Change.Granted(Cast.DB, new Epoch(1), holder));
+    Agreed agreed = Agreed.EMPTY.replay(new Change.Granted(Cast.DB, new Epoch(1), holder, null));
     assertThat(more.whoIsHeard(agreed, Duration.ofMillis(50), false, BEGIN))
         .containsExactlyInAnyOrder(Cast.node("a"), Cast.node("b"), Cast.node("d"));
   }
@@ -154,7 +155,7 @@ class HeardTest {
             "1",
             Duration.ofHours(1).plus(later),
             null,
-            HighWater.NONE);
+            HighWater.NONE, FeatureLevel.INITIAL);
     return new Heartbeat(
         card, new Claim.Following(Cast.node("a")), null, List.of(), Duration.ZERO, List.of(), 1, 0, null);
   }

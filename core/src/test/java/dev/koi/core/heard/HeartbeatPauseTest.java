@@ -46,11 +46,14 @@ class HeartbeatPauseTest {
 
   @Test
   void noLeaseMayBeRenewedDuringIt() {
-    assertThat(fitsAfter(new Change.Granted(WEB, epoch(1), new Holder(run("b"), LEASE)))).isTrue();
-    assertThat(fitsAfter(new Change.Granted(WEB, epoch(1), new Holder(run("c"), LEASE)))).isFalse();
+    assertThat(fitsAfter(new Change.Granted(WEB, epoch(1), new Holder(run("b"), LEASE), null)))
+        .isTrue();
+    assertThat(fitsAfter(new Change.Granted(WEB, epoch(1), new Holder(run("c"), LEASE), null)))
+        .isFalse();
     assertThat(
             fitsAfter(
-                new Change.Granted(WEB, epoch(1), new Holder(run("b"), Profile.FAST.lease()))))
+                new Change.Granted(
+                    WEB, epoch(1), new Holder(run("b"), Profile.FAST.lease()), null)))
         .isFalse();
   }
 
@@ -71,7 +74,7 @@ class HeartbeatPauseTest {
         Agreed.EMPTY.replay(
             List.of(
                 new Change.LevelRaised(FeatureLevel.GROUPS),
-                new Change.Granted(DB, epoch(2), new Holder(run("b"), LEASE)),
+                new Change.Granted(DB, epoch(2), new Holder(run("b"), LEASE), null),
                 change));
     return HeartbeatPause.fitsLeases(agreed, node("b"), LEASE.renew());
   }

@@ -49,7 +49,7 @@ public final class ReportBuilder {
   }
 
   public void holds(Held.Phase phase) {
-    held = new Held(new Epoch(1), Profile.FAST.lease(), phase);
+    held = new Held(new Epoch(1), Profile.FAST.lease(), phase, Held.Continuity.STEADY);
   }
 
   public void hasProblem(ServiceProblem.Impact impact) {
@@ -57,7 +57,7 @@ public final class ReportBuilder {
   }
 
   public void replicates(ReplicaReport.State as, long position) {
-    ReplicationPolicy policy = new ReplicationPolicy(1, false, true);
+    ReplicationPolicy policy = new ReplicationPolicy(1, false, true, true, null);
     replica = new ReplicaReport(policy, as, new Epoch(1), Position.of(position), false, null, null);
   }
 

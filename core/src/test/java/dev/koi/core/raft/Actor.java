@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.name.MemberId;
 import dev.koi.core.reason.RaftReason;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -51,7 +52,7 @@ final class Actor {
     if (alive) {
       murmur.heard(word, arena.now());
       if (word.leads() > 0) {
-        input(new RaftInput.LeaderHeard(word.from(), word.leads()));
+        input(new RaftInput.LeaderHeard(word.from(), word.leads(), Duration.ZERO));
       }
     }
   }

@@ -29,7 +29,7 @@ class BesideStatementsTest {
 
   private static void answer(Lone a, String from) {
     long last = a.state.log().last();
-    a.hear(from, a.state.term(), new Accepted(last, last, new Ask(0, a.now().monotonic())));
+    a.hear(from, a.state.term(), new Accepted(last, last, new Ask(0, a.now().monotonic()), 0));
   }
 
   private static List<RaftOutput> beat(Lone a, String... heard) {
@@ -37,7 +37,7 @@ class BesideStatementsTest {
     for (String letter : heard) {
       followers.put(Council.member(letter), a.now());
     }
-    return a.tell(new RaftInput.Beat(a.now().plus(Duration.ofMillis(60)), followers));
+    return a.tell(new RaftInput.Beat(a.now().plus(Duration.ofMillis(60)), followers, Duration.ZERO));
   }
 
   private static boolean asks(List<RaftOutput> outputs, String to) {
@@ -140,7 +140,7 @@ class BesideStatementsTest {
     a.heartbeat("b", 2);
     for (int i = 0; i < 10; i++) {
       a.pass(100);
-      a.tell(new RaftInput.LeaderHeard(Council.member("b"), 2));
+      a.tell(new RaftInput.LeaderHeard(Council.member("b"), 2, Duration.ZERO));
     }
     assertThat(a.state.leader()).isEqualTo(Council.member("b"));
     assertThat(Lone.sent(a.pass(180), "b", PreVote.class)).isNotNull();
@@ -171,14 +171,14 @@ class BesideStatementsTest {
   @Test
   void nobodyIsFollowedBecauseOfWhatIsHeardBeside() {
     Lone a = Lone.of("a", "b", "c");
-    a.tell(new RaftInput.LeaderHeard(Council.member("b"), 1));
+    a.tell(new RaftInput.LeaderHeard(Council.member("b"), 1, Duration.ZERO));
     assertThat(a.state.leader()).isNull();
     a.heartbeat("b", 2);
     a.pass(100);
     RaftState before = a.state;
-    a.tell(new RaftInput.LeaderHeard(Council.member("b"), 1));
-    a.tell(new RaftInput.LeaderHeard(Council.member("b"), 3));
-    a.tell(new RaftInput.LeaderHeard(Council.member("c"), 2));
+    a.tell(new RaftInput.LeaderHeard(Council.member("b"), 1, Duration.ZERO));
+    a.tell(new RaftInput.LeaderHeard(Council.member("b"), 3, Duration.ZERO));
+    a.tell(new RaftInput.LeaderHeard(Council.member("c"), 2, Duration.ZERO));
     assertThat(a.state).isEqualTo(before);
   }
 }

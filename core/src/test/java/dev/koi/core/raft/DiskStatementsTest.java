@@ -72,8 +72,8 @@ class DiskStatementsTest {
     assertThat(Lone.sent(a.append("b", 1, 0, 0, Lone.entry(1, 1, "x")), "b", Accepted.class)).isNull();
     Append beat = new Append(1, 1, List.of(), 0, new Ask(3, 4));
     assertThat(Lone.sent(a.hear("b", 1, beat), "b", Accepted.class))
-        .isEqualTo(new Accepted(1, 0, new Ask(3, 4)));
-    assertThat(Lone.sent(a.diskDone(), "b", Accepted.class)).isEqualTo(new Accepted(1, 1, null));
+        .isEqualTo(new Accepted(1, 0, new Ask(3, 4), 0));
+    assertThat(Lone.sent(a.diskDone(), "b", Accepted.class)).isEqualTo(new Accepted(1, 1, null, 0));
   }
 
   @Test

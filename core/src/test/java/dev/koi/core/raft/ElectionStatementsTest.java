@@ -26,7 +26,7 @@ class ElectionStatementsTest {
   @Test
   void aLeaderThatHearsOfALaterTermFollows() {
     Lone a = Lone.of("a", "b", "c").lead();
-    List<RaftOutput> outputs = a.hear("c", 9, new Accepted(0, 0, null));
+    List<RaftOutput> outputs = a.hear("c", 9, new Accepted(0, 0, null, 0));
     assertThat(a.state.role()).isEqualTo(new Role.Follower(null, 0));
     assertThat(a.state.ballot()).isEqualTo(new Ballot(9, null));
     assertThat(Lone.all(outputs, RaftOutput.Deposed.class)).hasSize(1);

@@ -149,7 +149,7 @@ class LogStatementsTest {
     Lone a = Lone.withLog(1, 1, 1);
     Append beat = new Append(1, 1, List.of(), 0, new Ask(4, 5));
     assertThat(Lone.sent(a.hear("b", 2, beat), "b", Accepted.class))
-        .isEqualTo(new Accepted(1, 1, new Ask(4, 5)));
+        .isEqualTo(new Accepted(1, 1, new Ask(4, 5), 0));
   }
 
   /** 5.4.2, figure 8: "Raft never commits log entries from previous terms by counting replicas." */
@@ -252,7 +252,7 @@ class LogStatementsTest {
   void aFollowerWithASlowDiskIsNotAskedOverAndOver() {
     Lone a = Lone.of("a", "b", "c").leadFirmly();
     a.propose("x");
-    a.hear("b", 1, new Accepted(2, 1, new Ask(0, a.now().monotonic())));
+    a.hear("b", 1, new Accepted(2, 1, new Ask(0, a.now().monotonic()), 0));
     assertThat(a.state.commit()).isEqualTo(1);
     assertThat(Lone.sent(a.pass(39), "b", Append.class)).isNull();
     assertThat(Lone.sent(a.pass(1), "b", Append.class)).isNotNull();

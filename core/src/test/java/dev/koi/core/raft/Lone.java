@@ -151,13 +151,13 @@ final class Lone {
   }
 
   List<RaftOutput> ack(String from, long match) {
-    return hear(from, state.term(), new Accepted(match, match, null));
+    return hear(from, state.term(), new Accepted(match, match, null, 0));
   }
 
   /** An answer to the latest round. */
   List<RaftOutput> confirm(String from, long round) {
     long match = match(from);
-    return hear(from, state.term(), new Accepted(match, match, new Ask(round, now().monotonic())));
+    return hear(from, state.term(), new Accepted(match, match, new Ask(round, now().monotonic()), 0));
   }
 
   private long match(String peer) {

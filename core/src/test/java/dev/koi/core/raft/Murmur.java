@@ -38,6 +38,6 @@ final class Murmur {
   RaftInput.Beat beat(long term, Moment now) {
     Map<MemberId, Moment> followers = new HashMap<>(heard);
     followers.keySet().removeIf(member -> !Long.valueOf(term).equals(follows.get(member)));
-    return new RaftInput.Beat(now.plus(NEXT), followers);
+    return new RaftInput.Beat(now.plus(NEXT), followers, Duration.ZERO);
   }
 }

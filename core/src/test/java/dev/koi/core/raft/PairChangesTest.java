@@ -201,7 +201,7 @@ class PairChangesTest {
   @Test
   void aFollowerRepeatsANewTokenUntilItIsRecorded() {
     Lone a = follower(both(FENCE));
-    RaftInput heard = new RaftInput.LeaderHeard(B, 1);
+    RaftInput heard = new RaftInput.LeaderHeard(B, 1, Duration.ZERO);
     assertThat(Lone.the(setToken(a, 13), "b", Accepted.class).token()).isEqualTo(13);
     assertThat(setToken(a, 13)).isEmpty();
     assertThat(sends(a.tell(heard))).hasSize(1);
@@ -218,7 +218,9 @@ class PairChangesTest {
       a.pass(1);
       a.confirm("b", 0);
       setToken(a, token);
-      a.tell(new RaftInput.Beat(a.now().plus(Duration.ofMillis(100)), Map.of(B, a.now())));
+      a.tell(
+          new RaftInput.Beat(
+              a.now().plus(Duration.ofMillis(100)), Map.of(B, a.now()), Duration.ZERO));
       assertThat(sends(a.pass(50))).hasSize(token == OWN ? 0 : 1);
     }
   }

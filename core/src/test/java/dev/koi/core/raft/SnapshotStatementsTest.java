@@ -89,7 +89,7 @@ class SnapshotStatementsTest {
     assertThat(flowing(a.outputs, "c").offsets()).containsExactly(0, 200, 400);
     Chunk last = flowing(a.outputs, "c").chunks().getLast();
     assertThat(last.piece().size()).isEqualTo(50);
-    a.hear("c", 1, new Accepted(10, 10, ASK));
+    a.hear("c", 1, new Accepted(10, 10, ASK, 0));
     Append next = Lone.the(a.propose("y"), "c", Append.class);
     assertThat(next.prevIndex()).isEqualTo(10);
   }
@@ -129,7 +129,7 @@ class SnapshotStatementsTest {
     a.hear("c", 1, new ChunkTaken(10, 200, new Ask(0, a.now().monotonic())));
     a.tell(new RaftInput.SnapshotTaken(20, STATE));
     assertThat(a.state.log().base()).isEqualTo(10);
-    Append rest = Lone.the(a.hear("c", 1, new Accepted(10, 10, ASK)), "c", Append.class);
+    Append rest = Lone.the(a.hear("c", 1, new Accepted(10, 10, ASK, 0)), "c", Append.class);
     assertThat(rest.prevIndex()).isEqualTo(10);
   }
 
@@ -194,8 +194,8 @@ class SnapshotStatementsTest {
     List<RaftOutput> outputs = a.hear("b", 2, chunk(HEAD, 400, 450));
     assertThat(Lone.all(outputs, RaftOutput.Restore.class))
         .containsExactly(new RaftOutput.Restore(new Snapshot(HEAD, STATE)));
-    assertThat(Lone.sent(outputs, "b", Accepted.class)).isEqualTo(new Accepted(9, 0, ASK));
-    assertThat(Lone.sent(a.diskDone(), "b", Accepted.class)).isEqualTo(new Accepted(9, 9, null));
+    assertThat(Lone.sent(outputs, "b", Accepted.class)).isEqualTo(new Accepted(9, 0, ASK, 0));
+    assertThat(Lone.sent(a.diskDone(), "b", Accepted.class)).isEqualTo(new Accepted(9, 9, null, 0));
     assertThat(a.state.log().base()).isEqualTo(9);
     assertThat(a.state.log().last()).isEqualTo(9);
   }
@@ -217,7 +217,7 @@ class SnapshotStatementsTest {
     Snapshot.Head head = new Snapshot.Head(2, 1, Council.voters("a", "b", "c"), STATE.size());
     List<RaftOutput> outputs = a.hear("b", 2, chunk(head, 0, 200));
     assertThat(Lone.committed(outputs)).hasSize(2);
-    assertThat(Lone.sent(outputs, "b", Accepted.class)).isEqualTo(new Accepted(2, 2, ASK));
+    assertThat(Lone.sent(outputs, "b", Accepted.class)).isEqualTo(new Accepted(2, 2, ASK, 0));
     assertThat(a.state.log().last()).isEqualTo(3);
   }
 

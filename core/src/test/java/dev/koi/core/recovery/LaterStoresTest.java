@@ -2,6 +2,7 @@ package dev.koi.core.recovery;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.lease.Profile;
@@ -71,10 +72,10 @@ class LaterStoresTest {
   }
 
   private static Heard holding(Heard heard, String node, Epoch epoch) {
-    Held held = new Held(epoch, Profile.FAST.lease(), Held.Phase.PROMOTED);
+    Held held = new Held(epoch, Profile.FAST.lease(), Held.Phase.PROMOTED, Held.Continuity.STEADY);
     ReplicaReport replica =
         new ReplicaReport(
-            new ReplicationPolicy(1, true, true),
+            new ReplicationPolicy(1, true, true, true, null),
             ReplicaReport.State.MASTER,
             epoch,
             null,
@@ -115,7 +116,8 @@ class LaterStoresTest {
             "1",
             Duration.ofHours(1),
             null,
-            HighWater.NONE);
+            HighWater.NONE,
+            FeatureLevel.INITIAL);
     Seat seat =
         store == null
             ? null

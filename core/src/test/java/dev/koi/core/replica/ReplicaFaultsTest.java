@@ -258,7 +258,7 @@ class ReplicaFaultsTest extends ReplicaFixture {
     follow(2);
     GroupState agreed = requireNonNull(group);
     ReplicaSet named = requireNonNull(agreed.replicas());
-    var policy = new ReplicationPolicy(1, false, true);
+    var policy = new ReplicationPolicy(1, false, true, true, null);
     agree(2, agreed.holder(), SetChanges.forget(named, List.of(A), policy));
     exit(0, "100");
     agree(2, agreed.holder(), named);

@@ -18,7 +18,8 @@ class SetChangesTest {
   private static final Replica A = replica("a", "a");
   private static final Replica B = replica("b", "b");
   private static final Replica C = replica("c", "c");
-  private static final ReplicationPolicy WITHOUT_SYNC = new ReplicationPolicy(1, false, false);
+  private static final ReplicationPolicy WITHOUT_SYNC =
+      new ReplicationPolicy(1, false, false, true, null);
   private static final Epoch EPOCH = new Epoch(1);
 
   @Test
@@ -106,11 +107,12 @@ class SetChangesTest {
     ReplicaReport answers = report(ReplicaReport.State.IDLE, answer);
     for (Replica other : List.of(replica("b", "d"), replica("x", "b"))) {
       Survey survey =
-          Survey.of(steady(), EPOCH, heard(Map.of(other, answers, C, answers)), new TreeMap<>());
+          Survey.of(
+              steady(), EPOCH, heard(Map.of(other, answers, C, answers)), new TreeMap<>(), false);
       assertThat(survey.threshold()).as("%s", other).isNull();
     }
     Survey survey =
-        Survey.of(steady(), EPOCH, heard(Map.of(B, answers, C, answers)), new TreeMap<>());
+        Survey.of(steady(), EPOCH, heard(Map.of(B, answers, C, answers)), new TreeMap<>(), false);
     assertThat(survey.threshold()).isEqualTo(Position.of(100));
   }
 
@@ -120,7 +122,7 @@ class SetChangesTest {
         report(
             ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(Epoch.NONE, Position.of(100)));
     Survey survey =
-        Survey.of(steady(), EPOCH, heard(Map.of(A, old, B, old, C, old)), new TreeMap<>());
+        Survey.of(steady(), EPOCH, heard(Map.of(A, old, B, old, C, old)), new TreeMap<>(), false);
     assertThat(survey.threshold()).isNull();
     assertThat(survey.pending()).hasSize(3);
   }
@@ -131,9 +133,11 @@ class SetChangesTest {
         report(ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(EPOCH, Position.of(100)));
     var at90 =
         report(ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(EPOCH, Position.of(90)));
-    assertThat(Survey.of(steady(), EPOCH, heard(Map.of(A, at90)), new TreeMap<>()).threshold())
+    assertThat(
+            Survey.of(steady(), EPOCH, heard(Map.of(A, at90)), new TreeMap<>(), false).threshold())
         .isEqualTo(Position.of(90));
-    Survey survey = Survey.of(steady(), EPOCH, heard(Map.of(A, at90, B, at100)), new TreeMap<>());
+    Survey survey =
+        Survey.of(steady(), EPOCH, heard(Map.of(A, at90, B, at100)), new TreeMap<>(), false);
     assertThat(survey.threshold()).isNull();
     assertThat(survey.ofLastMaster()).isEqualTo(new Condition.Wiped(Position.of(90)));
   }
@@ -182,7 +186,7 @@ class SetChangesTest {
     var answers =
         report(ReplicaReport.State.IDLE, new ReplicaReport.FinalAnswer(EPOCH, Position.of(100)));
     Survey survey =
-        Survey.of(lowered, EPOCH, heard(Map.of(B, answers, C, answers)), new TreeMap<>());
+        Survey.of(lowered, EPOCH, heard(Map.of(B, answers, C, answers)), new TreeMap<>(), false);
     assertThat(survey.threshold()).isNull();
     assertThat(next(lowered, Map.of(A, master(1), B, follows, C, follows))).isNull();
     assertThat(next(lowered, Map.of(A, master(2), B, follows, C, follows)).required()).isEqualTo(1);
@@ -198,7 +202,7 @@ class SetChangesTest {
     var withoutB = heard(Map.of(A, answering(second, 100), C, answering(second, 120)));
     for (var reports : List.of(standbys, all)) {
       ReplicaSet set = SetChanges.granted(steady(), second, grant, heard(reports), true, Set.of());
-      assertThat(Survey.of(set, second, withoutB, new TreeMap<>()).threshold()).isNull();
+      assertThat(Survey.of(set, second, withoutB, new TreeMap<>(), false).threshold()).isNull();
     }
 
     all.put(A, answering(EPOCH, 150));
@@ -211,7 +215,7 @@ class SetChangesTest {
     Epoch second = new Epoch(2);
     var withSync =
         new ReplicaReport(
-            new ReplicationPolicy(1, false, true),
+            new ReplicationPolicy(1, false, true, true, null),
             ReplicaReport.State.IDLE,
             EPOCH,
             Position.of(150),
@@ -229,7 +233,7 @@ class SetChangesTest {
     ReplicaSet set = SetChanges.granted(steady(), second, grant, heard(reports), true, Set.of());
 
     var withoutB = heard(Map.of(A, answering(second, 100), C, answering(second, 120)));
-    assertThat(Survey.of(set, second, withoutB, new TreeMap<>()).threshold()).isNull();
+    assertThat(Survey.of(set, second, withoutB, new TreeMap<>(), false).threshold()).isNull();
   }
 
   private static ReplicaReport answering(Epoch vacancy, long position) {
@@ -261,7 +265,8 @@ class SetChangesTest {
   }
 
   private static HeardReplicas heard(Map<Replica, ReplicaReport> reports) {
-    return new HeardReplicas(new TreeMap<>(reports), new TreeSet<>(), new TreeMap<>());
+    return new HeardReplicas(
+        new TreeMap<>(reports), new TreeSet<>(), new TreeMap<>(), new TreeMap<>());
   }
 
   private static ReplicaReport master(long applied) {

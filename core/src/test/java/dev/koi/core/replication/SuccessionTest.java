@@ -157,8 +157,10 @@ class SuccessionTest {
         ready.add(replica(pair[0]));
       }
     }
-    HeardReplicas heard = new HeardReplicas(reports, new TreeSet<>(), new TreeMap<>());
-    Survey survey = Survey.of(names.isEmpty() ? null : set(names), VACANCY, heard, new TreeMap<>());
+    HeardReplicas heard =
+        new HeardReplicas(reports, new TreeSet<>(), new TreeMap<>(), new TreeMap<>());
+    Survey survey =
+        Survey.of(names.isEmpty() ? null : set(names), VACANCY, heard, new TreeMap<>(), false);
     return describe(
         new Succession(survey, heard, ready, Set.of(), unusable, target, force, null, Set.of())
             .decide(Duration.ofMillis(waited)));
@@ -199,7 +201,7 @@ class SuccessionTest {
             ? new FinalAnswer(VACANCY, null, position)
             : new FinalAnswer(
                 VACANCY, position, null, Long.parseLong(backlog[1]), Integer.parseInt(version[1]));
-    var policy = new ReplicationPolicy(1, false, true);
+    var policy = new ReplicationPolicy(1, false, true, true, null);
     return new ReplicaReport(
         policy,
         ReplicaReport.State.IDLE,

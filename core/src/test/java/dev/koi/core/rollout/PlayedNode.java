@@ -253,7 +253,7 @@ final class PlayedNode {
                 Condition.DETACHED,
                 ReplicaReport.State.IDLE)
             .get(condition);
-    ReplicationPolicy policy = new ReplicationPolicy(1, flags.contains("blocks"), true);
+    ReplicationPolicy policy = new ReplicationPolicy(1, flags.contains("blocks"), true, true, null);
     return new GroupReport(
             group,
             shown,

@@ -8,6 +8,7 @@ import dev.koi.core.agreed.ClusterSpec;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
+import dev.koi.core.agreed.Proof;
 import dev.koi.core.agreed.Wish;
 import dev.koi.core.drill.ProbeVotes;
 import dev.koi.core.elector.Backing;
@@ -16,6 +17,7 @@ import dev.koi.core.elector.Elector;
 import dev.koi.core.elector.ElectorSettings;
 import dev.koi.core.elector.Leadership;
 import dev.koi.core.elector.Situation;
+import dev.koi.core.etcd.RestoreGuard;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.Profile;
@@ -80,7 +82,7 @@ final class RolloutCluster {
   private static final ElectorSettings SETTINGS =
       new ElectorSettings(
           Cast.node("a"),
-          new Backing.Store(STORE),
+          new Backing.Store(STORE, RestoreGuard.NONE, List.of()),
           Duration.ofMillis(40),
           Profile.FAST.lease(),
           Duration.ZERO,
@@ -443,7 +445,9 @@ final class RolloutCluster {
             boolean recalled = state.recall() != null && !node.flags.contains("stuck");
             boolean restarted = state.holder().incarnation().start() != node.start;
             if (recalled || restarted || condition == Condition.FAILED) {
-              commit(new Change.Released(group, state.epoch(), state.holder().incarnation()));
+              commit(
+                  new Change.Released(
+                      group, state.epoch(), state.holder().incarnation(), new Proof.Demoted(), 0));
             }
           }
           if (condition != Condition.MISSING) {

@@ -19,10 +19,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 class AddressOrderTest {
 
   private static final ServiceOptions REPLICATED =
-      ServiceOptions.DEFAULT.withReplication(new ServiceOptions.Replicated(1, false));
+      ServiceOptions.DEFAULT.withReplication(new ServiceOptions.Replicated(1, false, List.of()));
 
   private static final ServiceOptions DATABASE =
-      ServiceOptions.DEFAULT.withReplication(new ServiceOptions.Replicated(1, false).asDatabase());
+      ServiceOptions.DEFAULT.withReplication(
+          new ServiceOptions.Replicated(1, false, List.of()).asDatabase());
   private static final Map<Action, String> SCRIPTS =
       Map.of(Action.PROMOTE, "1", Action.DEMOTE, "1");
 

@@ -69,7 +69,8 @@ class RunnerHandoverTest {
         new GroupSnapshot.HeldLease(EPOCH, Profile.NORMAL.lease(), NOW, 0),
         RunnerHandover.snapshot(state(PROMOTED), living::remove),
         List.of(),
-        null);
+        null,
+        List.of());
   }
 
   @Test
@@ -102,7 +103,8 @@ class RunnerHandoverTest {
             snapshot().lease(),
             RunnerHandover.snapshot(state(failing), _ -> null),
             List.of(),
-            null);
+            null,
+            List.of());
     RunnerState resumed = RunnerHandover.resume(group, List.of(spec)).state();
     assertThat(resumed.isMaster()).isTrue();
     assertThat(resumed.report(Stage.SETTINGS, NOW).getFirst().is(RankingCheck.Result.PENDING))
@@ -155,7 +157,8 @@ class RunnerHandoverTest {
               null,
               RunnerHandover.snapshot(before, _ -> null),
               List.of(),
-              null);
+              null,
+              List.of());
 
       RunnerState after = RunnerHandover.resume(group, List.of(service.spec())).state();
 

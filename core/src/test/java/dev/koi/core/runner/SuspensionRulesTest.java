@@ -24,7 +24,7 @@ class SuspensionRulesTest {
       Stage.spec("db", null, SCRIPTS, false)
           .with(
               ServiceOptions.DEFAULT.withReplication(
-                  new ServiceOptions.Replicated(1, false).asDatabase()));
+                  new ServiceOptions.Replicated(1, false, List.of()).asDatabase()));
   private static final ServiceSpec PROXY =
       Stage.spec("proxy", null, Map.of(Action.STATUS, "1", Action.STOP, "1"), false);
   private static final ServiceSpec ADDRESS =

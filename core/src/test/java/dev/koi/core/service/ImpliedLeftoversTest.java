@@ -85,7 +85,8 @@ class ImpliedLeftoversTest {
             List.of());
     assertThat(ImpliedLeftovers.of(options)).isEmpty();
     assertThat(
-            ImpliedLeftovers.of(options.withReplication(new ServiceOptions.Replicated(1, false))))
+            ImpliedLeftovers.of(
+                options.withReplication(new ServiceOptions.Replicated(1, false, List.of()))))
         .containsExactly(Leftover.named("/dev/drbd7"));
   }
 

@@ -31,7 +31,7 @@ class ServiceOptionsTest {
                 1,
                 null,
                 List.of())
-            .withReplication(new ServiceOptions.Replicated(1, false));
+            .withReplication(new ServiceOptions.Replicated(1, false, List.of()));
     assertThat(options.timeout("follow", Duration.ofMinutes(1))).hasHours(1);
     assertThat(options.timeout("start", Duration.ofMinutes(1))).hasMinutes(1);
   }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.agreed.Proof;
 import dev.koi.core.agreed.Specs;
 import dev.koi.core.agreed.Wish;
 import dev.koi.core.heard.NodeBuilder;
@@ -47,7 +48,8 @@ class AssessmentTest {
   private static final Change MAINTENANCE = new Change.Maintained(true);
   private static final Change DB_MAINTENANCE = new Change.GroupMaintained(DB, true, 0);
   private static final Change MANUAL = new Change.Steered(DB, true, null);
-  private static final Change RELEASED = new Change.Released(DB, ONE, Cast.run("a"));
+  private static final Change RELEASED =
+      new Change.Released(DB, ONE, Cast.run("a"), new Proof.Demoted(), 0);
   private static final Change FINALIZED = new Change.LevelRaised(FeatureLevel.DERIVED_VERDICT);
   private static final Cause FOLLOWER = new Cause.ViewUnconfirmed();
 

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
+import dev.koi.core.agreed.Proof;
 import dev.koi.core.agreed.Specs;
 import dev.koi.core.agreed.Wish;
 import dev.koi.core.heard.Heard;
@@ -38,7 +39,7 @@ class GroupsTest {
     Agreed removed = agreed(granted(DB, "a"), declared(Specs.ANY_RUNNER.asRemoved()));
     assertThat(Groups.inUse(removed, Heard.NOBODY)).containsExactly(DB);
     assertThat(Groups.needsMaster(removed, DB)).isFalse();
-    Change released = new Change.Released(DB, new Epoch(1), Cast.run("a"));
+    Change released = new Change.Released(DB, new Epoch(1), Cast.run("a"), new Proof.Demoted(), 0);
     assertThat(Groups.inUse(removed.replay(released), Heard.NOBODY)).isEmpty();
   }
 

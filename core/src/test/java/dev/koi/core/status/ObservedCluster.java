@@ -11,6 +11,7 @@ import dev.koi.core.elector.Backing;
 import dev.koi.core.elector.ElectorSettings;
 import dev.koi.core.elector.Leadership;
 import dev.koi.core.elector.Situation;
+import dev.koi.core.etcd.RestoreGuard;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.NodeBuilder;
 import dev.koi.core.heard.Peer;
@@ -121,7 +122,7 @@ final class ObservedCluster {
 
   private Situation situation(Heard heard) {
     Duration none = Duration.ZERO;
-    Backing store = new Backing.Store(new UUID(0, 9));
+    Backing store = new Backing.Store(new UUID(0, 9), RestoreGuard.NONE, List.of());
     ElectorSettings settings =
         new ElectorSettings(Cast.node("a"), store, HEARTBEAT, Specs.LEASE, none, none, none, none);
     Leadership term = Leadership.begin(agreed, NOW, NOW, NOW).pulsed(1, NOW, PATIENCE);

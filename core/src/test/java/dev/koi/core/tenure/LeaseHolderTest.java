@@ -6,6 +6,7 @@ import static dev.koi.core.name.Cast.node;
 import static dev.koi.core.name.Cast.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.agreed.Holder;
@@ -293,7 +294,8 @@ class LeaseHolderTest {
             "v",
             Duration.ZERO,
             null,
-            HighWater.NONE);
+            HighWater.NONE,
+            FeatureLevel.INITIAL);
     Seat seat = new Seat(store, store, true);
     Heartbeat heartbeat =
         new Heartbeat(

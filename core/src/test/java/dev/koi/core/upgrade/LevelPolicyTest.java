@@ -12,6 +12,7 @@ import dev.koi.core.elector.Backing;
 import dev.koi.core.elector.ElectorSettings;
 import dev.koi.core.elector.Leadership;
 import dev.koi.core.elector.Situation;
+import dev.koi.core.etcd.RestoreGuard;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.name.Epoch;
@@ -26,8 +27,9 @@ class LevelPolicyTest {
   private static final HighWater RAN_AT_1 = new HighWater(new Epoch(3), Duration.ofSeconds(2), 1);
   private static final HighWater RAN_AT_2 = new HighWater(new Epoch(3), Duration.ofSeconds(2), 2);
   private static final HighWater RAN_AT_3 = new HighWater(new Epoch(3), Duration.ofSeconds(2), 3);
-  private static final Backing STORE = new Backing.Store(Peers.CLUSTER);
-  private static final Backing BULLY = new Backing.Promises(2);
+  private static final Backing STORE =
+      new Backing.Store(Peers.CLUSTER, RestoreGuard.NONE, List.of());
+  private static final Backing BULLY = new Backing.Promises(2, null);
 
   @Test
   void foundersRecordTheLevelThatAllSupportOnceAllAreHeard() {

@@ -114,7 +114,7 @@ class UpgradeCheckTest {
 
   private static Agreed heldBy(char name) {
     Holder holder = new Holder(Peers.run(name), Profile.NORMAL.lease(), null, member(name).name());
-    return Agreed.EMPTY.replay(new Change.Granted(GroupName.DEFAULT, new Epoch(1), holder));
+    return Agreed.EMPTY.replay(new Change.Granted(GroupName.DEFAULT, new Epoch(1), holder, null));
   }
 
   private static Heartbeat elector(char name, int supported) {

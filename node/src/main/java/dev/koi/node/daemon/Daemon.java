@@ -54,13 +54,9 @@ public final class Daemon implements Handler {
   /**
    * Begins with what an earlier run left on disk.
    *
+   * @param examiner null: the daemon does not answer {@code koi doctor}
    * @throws IOException if the state cannot be read, or is damaged
    */
-  public Daemon(Settings settings, Ports ports) throws IOException {
-    this(settings, ports, null);
-  }
-
-  /** The same on a real machine; without an examiner it does not answer {@code koi doctor}. */
   public Daemon(Settings settings, Ports ports, @Nullable Examiner examiner) throws IOException {
     this.node = new DaemonAssembly(settings, ports, examiner);
     this.dispatcher = new Dispatcher(node);

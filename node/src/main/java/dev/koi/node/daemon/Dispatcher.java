@@ -13,6 +13,7 @@ import dev.koi.node.links.Delivery;
 import dev.koi.node.links.Inbound;
 import dev.koi.node.links.Question;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Journal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.datagram.MalformedMessage;
 import dev.koi.wire.datagram.MessageCodec;
@@ -174,7 +175,7 @@ final class Dispatcher {
       node.fromAfar.asked(node.router, question);
       return true;
     } catch (MalformedMessage e) {
-      node.reporting.malformed(question.caller(), e);
+      malformed(question.caller(), e);
       return false;
     }
   }
@@ -206,9 +207,14 @@ final class Dispatcher {
       }
       return message(from, message, now);
     } catch (MalformedMessage e) {
-      node.reporting.malformed(from, e);
+      malformed(from, e);
       return false;
     }
+  }
+
+  private void malformed(NodeId from, MalformedMessage why) {
+    String text = "Cannot read a message from " + from + ": " + why.getMessage();
+    node.ports.journal().say(Journal.Level.TRACE, text);
   }
 
   /** A heartbeat, or what asks for one: the first of a new run may be lost. */
@@ -246,7 +252,7 @@ final class Dispatcher {
       node.controller.ticket(from, ticket, now);
       return true;
     } catch (MalformedMessage e) {
-      node.reporting.malformed(from, e);
+      malformed(from, e);
       return false;
     }
   }

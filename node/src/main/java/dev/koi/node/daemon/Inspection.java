@@ -27,11 +27,6 @@ public record Inspection(
     Map<GroupName, Epoch> answered,
     long evaluations) {
 
-  /** Of a program without workers. */
-  public Inspection(Card card, Claim claim, Agreed agreed, Map<GroupName, Epoch> answered) {
-    this(card, claim, agreed, Heard.NOBODY, answered, 0);
-  }
-
   public Inspection {
     answered = Map.copyOf(answered);
   }

@@ -116,16 +116,7 @@ public final class RealGuards implements Guards, AutoCloseable {
    *
    * @param log for people: what of the run before could not be read
    * @throws IOException if none can be begun
-   */
-  public static RealGuards begin(Settings settings, Consumer<Event> inbox, Consumer<String> log)
-      throws IOException, InterruptedException {
-    return begin(settings, new TreeMap<>(), null, inbox, log);
-  }
-
-  /**
-   * The same, after a run that ended while it held epochs.
-   *
-   * @param held those epochs by the node's state. They keep the watchdog device
+   * @param held the epochs that the run before held at its end, by the node's state. They keep the watchdog device
    *     unfed even if the run folder was emptied meanwhile (SAFETY G5)
    * @param record leads to the processes of that run in the same case
    */

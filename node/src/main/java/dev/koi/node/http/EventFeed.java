@@ -1,7 +1,6 @@
 package dev.koi.node.http;
 
 import dev.koi.wire.api.ApiJson;
-import dev.koi.wire.api.Command;
 import dev.koi.wire.api.EventView;
 import dev.koi.wire.api.EventsRequest;
 import dev.koi.wire.api.EventsView;
@@ -88,20 +87,7 @@ final class EventFeed {
     }
     long wait = mark == null ? 0 : Request.LONGEST_WATCH.toMillis();
     EventsRequest which = new EventsRequest(EventsRequest.MOST, 0, mark);
-    Request request =
-        new Request(
-            Request.VERSION,
-            Command.EVENTS,
-            null,
-            null,
-            null,
-            false,
-            false,
-            wait,
-            null,
-            null,
-            which,
-            null);
+    Request request = Request.ofEvents(null, null, which, wait);
     var _ =
         daemon
             .ask(request, LIMIT)

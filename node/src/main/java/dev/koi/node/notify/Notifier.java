@@ -7,7 +7,6 @@ import dev.koi.node.log.Words;
 import dev.koi.node.os.BackgroundThreads;
 import dev.koi.node.port.Journal;
 import dev.koi.wire.api.ApiJson;
-import dev.koi.wire.api.Command;
 import dev.koi.wire.api.EventView;
 import dev.koi.wire.api.EventsRequest;
 import dev.koi.wire.api.EventsView;
@@ -87,20 +86,7 @@ public final class Notifier implements AutoCloseable {
   private void follow(ScheduledExecutorService executor, Instant since) {
     long wait = mark == null ? 0 : Request.LONGEST_WATCH.toMillis();
     EventsRequest which = new EventsRequest(EventsRequest.MOST, 0, mark);
-    Request request =
-        new Request(
-            Request.VERSION,
-            Command.EVENTS,
-            null,
-            null,
-            null,
-            false,
-            false,
-            wait,
-            null,
-            null,
-            which,
-            null);
+    Request request = Request.ofEvents(null, null, which, wait);
     var _ =
         requests
             .ask(request, LIMIT, executor)

@@ -113,11 +113,6 @@ public sealed interface Event {
     public Found withComplaints(List<String> other) {
       return new Found(group, services, other, problems, digests, secretFiles, copiesOfRemoved);
     }
-
-    /** Of the group {@code default}, without problems for the status. */
-    public Found(List<ServiceSpec> services, List<String> complaints) {
-      this(GroupName.DEFAULT, services, complaints, List.of());
-    }
   }
 
   /**
@@ -126,11 +121,6 @@ public sealed interface Event {
    * @param missing the folder does not exist
    */
   record Unread(GroupName group, String why, boolean missing) implements Look {
-
-    /** Of the group {@code default}, whose folder exists. */
-    public Unread(String why) {
-      this(GroupName.DEFAULT, why, false);
-    }
   }
 
   /**

@@ -40,16 +40,6 @@ public record Ports(
         measurements, handovers, null, null, null);
   }
 
-  /** Without metrics, predecessor or successor. */
-  public Ports(
-      Clock clock, Entropy entropy, Datagrams datagrams, Names names, Disk disk, @Nullable Ledger ledger,
-      Scripts scripts, Folders folders, @Nullable Guards guards, Replies replies, ConfigFiles files,
-      Journal journal) {
-    this(
-        clock, entropy, datagrams, names, disk, ledger, scripts, folders, guards, replies, files, journal,
-        Measurements.NONE, Handovers.NONE);
-  }
-
   /** The same with a client of etcd. */
   public Ports withEtcd(@Nullable Etcd client) {
     return new Ports(

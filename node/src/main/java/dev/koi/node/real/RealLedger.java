@@ -61,11 +61,6 @@ public final class RealLedger implements Ledger, AutoCloseable {
    *
    * @throws DamagedJournal if anything in it is not what was written
    */
-  public RealLedger(Path stateFolder, Consumer<Event> inbox) throws IOException, DamagedJournal {
-    this(stateFolder, inbox, Measurements.NONE);
-  }
-
-  /** The same, with metrics. */
   public RealLedger(Path stateFolder, Consumer<Event> inbox, Measurements measurements)
       throws IOException, DamagedJournal {
     this.flushed = took -> measurements.record(new Measurements.Fsync(took));

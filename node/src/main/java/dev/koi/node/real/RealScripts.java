@@ -107,16 +107,6 @@ public final class RealScripts implements Scripts, AutoCloseable {
    *     have begun
    * @param log gets each line of output, with the label of its launch; see {@link ScriptLog} for the limit
    * @throws IOException if the launcher cannot be begun
-   */
-  public RealScripts(
-      Home home, @Nullable Seats seats, Consumer<Event> inbox, BiConsumer<String, String> log)
-      throws IOException {
-    this(home, seats, null, inbox, log);
-  }
-
-  /**
-   * The same for a successor.
-   *
    * @param kept the predecessor's launcher, which becomes this version's program; null: a new one is begun
    */
   public RealScripts(

@@ -53,16 +53,9 @@ public final class ServiceFolder {
   private final ServiceConfEdits edits = new ServiceConfEdits();
 
   /**
-   * A folder to read.
-   *
-   * @param folder of the group
    * @param workingDir service.workingdir: where single executables run
+   * @param guard koi-guard, which users, roles and types need; null if it is not installed
    */
-  public ServiceFolder(GroupName group, Path folder, Path workingDir) {
-    this(group, folder, workingDir, null);
-  }
-
-  /** The same with koi-guard, which users, roles and types need; null if it is not installed. */
   public ServiceFolder(GroupName group, Path folder, Path workingDir, RealScripts.@Nullable Home guard) {
     this.configurer = new ServiceConfigurer(group, guard);
     this.group = group;

@@ -82,11 +82,6 @@ public final class UdpDatagrams implements Datagrams, Loop.Sleep, AutoCloseable 
       groups = List.copyOf(groups);
     }
 
-    /** Without groups. */
-    public Settings(int port, boolean increment) {
-      this(port, increment, List.of(), true);
-    }
-
     private boolean hasGroupOn(int bound) {
       return groups.stream().anyMatch(group -> group.address().getPort() == bound);
     }

@@ -13,10 +13,8 @@ import dev.koi.node.base.Self;
 import dev.koi.node.guarding.Watchmen;
 import dev.koi.node.membership.ReportLog;
 import dev.koi.node.membership.ReportPublisher;
-import dev.koi.wire.datagram.MalformedMessage;
 import java.time.Duration;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 
 /** Collects this node's report, and has it sent to the electors. */
 public final class Reporting {
@@ -24,9 +22,6 @@ public final class Reporting {
   private final Watchmen watchmen;
   private final ReportLog log = new ReportLog();
   private final ReportPublisher publisher;
-  private int malformed;
-  private @Nullable String lastMalformed;
-
   public Reporting(Self self, Post post, Watchmen watchmen) {
     this.watchmen = watchmen;
     this.publisher = new ReportPublisher(self.incarnation(), log, post::toBehindLeases);
@@ -73,16 +68,4 @@ public final class Reporting {
     publisher.requested(from, request, now);
   }
 
-  /** Counted, not logged: a peer of another version may send a lot that this one cannot read. */
-  public void malformed(NodeId from, MalformedMessage why) {
-    malformed++;
-    lastMalformed = from + ": " + why.getMessage();
-  }
-
-  /** What peers sent that could not be read, null if nothing. */
-  @Nullable String complaint() {
-    return lastMalformed == null
-        ? null
-        : malformed + " messages could not be read, the last from " + lastMalformed;
-  }
 }

@@ -35,11 +35,6 @@ final class PidFile implements AutoCloseable {
     this.channel = channel;
   }
 
-  /** Writes this process's id. */
-  static PidFile take(Path path) throws CannotStart {
-    return take(path, 0);
-  }
-
   /** The same in place of a predecessor, which has ended but may not have been reaped. */
   static PidFile take(Path path, long predecessor) throws CannotStart {
     Path file = path.toAbsolutePath();

@@ -82,11 +82,6 @@ public final class EarlierRun {
     return groups(loaded).stream().anyMatch(group -> of(loaded, group, boot, guards).lives());
   }
 
-  /** How it ended for {@code default}. */
-  public static Before of(DurableState loaded, UUID boot, @Nullable Guards guards) {
-    return of(loaded, GroupName.DEFAULT, boot, guards);
-  }
-
   /**
    * How it ended for one group. No service lives longer than its boot, nor than the guards that have ended
    * its epoch.

@@ -2,6 +2,7 @@ package dev.koi.node.events;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.event.Told;
 import dev.koi.core.heard.Peer;
@@ -116,7 +117,7 @@ class ChronicleTest {
             "1",
             Duration.ofHours(1),
             null,
-            HighWater.NONE);
+            HighWater.NONE, FeatureLevel.INITIAL);
     Heartbeat heartbeat =
         new Heartbeat(
             card, new Claim.Candidate(), null, List.of(), Duration.ZERO, List.of(), 1, 0, null);

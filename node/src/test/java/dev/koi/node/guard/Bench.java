@@ -30,6 +30,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -77,7 +78,7 @@ final class Bench implements AutoCloseable {
     this.runDir = runDir;
     this.elector = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
     elector.setSoTimeout(10_000);
-    this.guards = RealGuards.begin(settings, inbox, log::add);
+    this.guards = RealGuards.begin(settings, new TreeMap<>(), null, inbox, log::add);
     this.cells = Cells.open(runDir);
     hellos.add(word(GuardWord.Hello.class, h -> h.guard() == 0));
     hellos.add(word(GuardWord.Hello.class, h -> h.guard() == 1));

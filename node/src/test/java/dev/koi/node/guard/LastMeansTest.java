@@ -18,6 +18,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -48,7 +49,7 @@ class LastMeansTest {
       assertThat(safeguards(bench, bench.guards)).isEqualTo(new Safeguards(false, SECONDS, false));
       bench.guards.close();
       assertThat(isFed(file)).isTrue();
-      try (RealGuards next = RealGuards.begin(Bench.settings(runDir), bench.inbox, bench.log::add)) {
+      try (RealGuards next = RealGuards.begin(Bench.settings(runDir), new TreeMap<>(), null, bench.inbox, bench.log::add)) {
         assertThat(bench.log).singleElement().asString().contains("watchdog device of the previous run");
         Bench.eventually("it is fed", () -> safeguards(bench, next).device() != null);
         assertThat(isFed(file)).isTrue();

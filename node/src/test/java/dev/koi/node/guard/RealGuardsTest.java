@@ -6,12 +6,12 @@ import static dev.koi.node.guard.Bench.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.koi.core.guard.GuardPhase;
 import dev.koi.core.lease.Timing;
 import dev.koi.core.time.Moment;
 import dev.koi.node.guard.Cells.Head;
 import dev.koi.node.guard.Cells.Word;
 import dev.koi.node.port.GuardWord;
-import dev.koi.core.guard.GuardPhase;
 import dev.koi.node.port.Guards.Duties;
 import dev.koi.node.port.Guards.Earlier;
 import dev.koi.node.port.Guards.Handover;
@@ -26,6 +26,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -267,7 +268,7 @@ class RealGuardsTest {
     bench.guards.close();
     List<ProcessHandle> before = Bench.named(runDir);
     assertThat(before).hasSize(2);
-    try (RealGuards next = RealGuards.begin(Bench.settings(runDir), bench.inbox, bench.log::add)) {
+    try (RealGuards next = RealGuards.begin(Bench.settings(runDir), new TreeMap<>(), null, bench.inbox, bench.log::add)) {
       assertThat(next.earlier())
           .containsExactly(new Earlier(GROUP, FIRST, FIRST, true, GuardPhase.CONFIRMED));
       assertThat(before).noneMatch(ProcessHandle::isAlive);
@@ -283,7 +284,7 @@ class RealGuardsTest {
   void aBinaryThatIsMissingIsSaid(@TempDir Path other) {
     Path missing = other.resolve("koi-guard");
     var settings = Bench.settings(missing, other, LastMeans.NONE);
-    assertThatThrownBy(() -> RealGuards.begin(settings, bench.inbox, bench.log::add))
+    assertThatThrownBy(() -> RealGuards.begin(settings, new TreeMap<>(), null, bench.inbox, bench.log::add))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("the guard-0 " + missing + " cannot be started");
   }
@@ -294,7 +295,7 @@ class RealGuardsTest {
     Files.writeString(dies, "#!/bin/sh\necho life >>$2/lives\nexit 1\n");
     Files.setPosixFilePermissions(dies, PosixFilePermissions.fromString("rwxr-xr-x"));
     var settings = new RealGuards.Settings(dies, other, "bench", Bench.OWN, Map.of(), LastMeans.NONE);
-    try (RealGuards guards = RealGuards.begin(settings, bench.inbox, bench.log::add)) {
+    try (RealGuards guards = RealGuards.begin(settings, new TreeMap<>(), null, bench.inbox, bench.log::add)) {
       assertThat(bench.log).containsExactly("a guard has not started within 5 s");
       // Each at 0, 0, 0.1, 0.3, 0.7, 1.5, 3.1 s and after 6 s: at most seven lives in five seconds.
       assertThat(Files.readAllLines(other.resolve("lives"))).hasSizeBetween(4, 16);
@@ -307,7 +308,7 @@ class RealGuardsTest {
   void aGuardThatCannotBeBegunAgainIsLostForGoodAndAnsweredFor(@TempDir Path other) throws Exception {
     Path copy = Files.copy(GuardBinary.PATH, other.resolve("koi-guard"), StandardCopyOption.COPY_ATTRIBUTES);
     var settings = Bench.settings(copy, other, LastMeans.NONE);
-    try (RealGuards guards = RealGuards.begin(settings, bench.inbox, bench.log::add)) {
+    try (RealGuards guards = RealGuards.begin(settings, new TreeMap<>(), null, bench.inbox, bench.log::add)) {
       guards.arm(bench.handover(FIRST, bench.clock.now()));
       bench.armed(1, FIRST);
       Files.delete(copy);

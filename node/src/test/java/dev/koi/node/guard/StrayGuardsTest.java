@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -42,11 +43,7 @@ class StrayGuardsTest {
   @Test
   void guardsWhoseCellsAreOfAnotherVersionAreEndedAndSoIsAllThatTheirRunLeft() throws Exception {
     RealScripts scripts =
-        new RealScripts(
-            new RealScripts.Home(GuardBinary.PATH, runDir),
-            bench.guards.seats(),
-            bench.inbox,
-            (_, line) -> lines.add(line));
+        new RealScripts(new RealScripts.Home(GuardBinary.PATH, runDir), bench.guards.seats(), null, bench.inbox, (_, line) -> lines.add(line));
     Place promoted = new Place(Bench.GROUP, Tree.PROMOTED, Bench.FIRST);
     List<String> runsAway = List.of("/bin/sh", "-c", "setsid sleep 1000 & echo $!");
     scripts.launch(new Launch(1, runsAway, "/", Map.of(), "", promoted));
@@ -78,7 +75,7 @@ class StrayGuardsTest {
   private void endedByTheNext(String why) throws Exception {
     List<ProcessHandle> before = CommandLine.find(CommandLine.GUARD, runDir);
     assertThat(before).hasSize(2);
-    try (RealGuards next = RealGuards.begin(Bench.settings(runDir), bench.inbox, bench.log::add)) {
+    try (RealGuards next = RealGuards.begin(Bench.settings(runDir), new TreeMap<>(), null, bench.inbox, bench.log::add)) {
       assertThat(before).allMatch(guard -> CommandLine.of(guard, runDir).isEmpty());
       assertThat(next.earlier()).isEmpty();
       next.arm(bench.handover(Bench.SECOND, bench.clock.now()));

@@ -45,11 +45,7 @@ class TreesTest {
   TreesTest(@TempDir Path runDir) throws IOException, InterruptedException {
     bench = new Bench(runDir);
     scripts =
-        new RealScripts(
-            new RealScripts.Home(GuardBinary.PATH, runDir),
-            bench.guards.seats(),
-            bench.inbox,
-            (_, line) -> lines.add(line));
+        new RealScripts(new RealScripts.Home(GuardBinary.PATH, runDir), bench.guards.seats(), null, bench.inbox, (_, line) -> lines.add(line));
   }
 
   @AfterEach
@@ -137,7 +133,7 @@ class TreesTest {
   @Test
   void withoutGuardsNothingRunsInATree(@TempDir Path other) throws IOException {
     RealScripts.Home home = new RealScripts.Home(GuardBinary.PATH, other);
-    try (RealScripts unguarded = new RealScripts(home, null, bench.inbox, (_, _) -> {})) {
+    try (RealScripts unguarded = new RealScripts(home, null, null, bench.inbox, (_, _) -> {})) {
       unguarded.launch(
           new Launch(1, List.of("/bin/true"), "/", Map.of(), "", promoted(FIRST)));
       assertThat(report(1).ending().toString()).contains("there are no guards");

@@ -2,6 +2,7 @@ package dev.koi.node.guarding;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.message.Card;
@@ -88,7 +89,7 @@ class LastWordsTest {
             "1",
             Duration.ZERO,
             null,
-            HighWater.NONE);
+            HighWater.NONE, FeatureLevel.INITIAL);
     heard =
         heard.heartbeat(
             new Heartbeat(

@@ -429,7 +429,8 @@ class ServiceInstallTest {
         .contains("edit of rules");
     assertThat(errorsOf(Operation.Verb.RESTART)).hasSize(1);
     var found =
-        (Event.Found) new ServiceFolder(GroupName.DEFAULT, node.path("services"), node.root).scan();
+        (Event.Found)
+            new ServiceFolder(GroupName.DEFAULT, node.path("services"), node.root, null).scan();
     assertThat(found.digests()).singleElement().matches(ServiceDigest::drifted);
     ServiceProblem problem = found.problems().getLast();
     assertThat(DefinitionDrift.at(3, problem).impact()).isEqualTo(ServiceProblem.Impact.NOTICE);

@@ -8,6 +8,7 @@ import dev.koi.core.raft.Stored;
 import dev.koi.core.raft.Write;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ledger;
+import dev.koi.node.port.Measurements;
 import dev.koi.node.real.RealLedger;
 import dev.koi.wire.journal.Note;
 import java.nio.file.Files;
@@ -59,7 +60,7 @@ final class FilledTmpfs {
   private static Ledger.Word reopened(Path state) throws Exception {
     CompletableFuture<Ledger.Word> word = new CompletableFuture<>();
     try (RealLedger ledger =
-        new RealLedger(state, event -> word.complete(((Event.Kept) event).word()))) {
+        new RealLedger(state, event -> word.complete(((Event.Kept) event).word()), Measurements.NONE)) {
       ledger.reopen();
       return word.get(5, TimeUnit.MINUTES);
     }

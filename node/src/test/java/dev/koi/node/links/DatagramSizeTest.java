@@ -43,7 +43,8 @@ class DatagramSizeTest {
 
   private static final int HINT =
       ByteBuffer.wrap(
-              Sealer.ofNode(Network.RING, 0, new Start(Network.id(1), new Salt(0, 0)))
+              Sealer.ofNode(
+                      Network.RING, 0, new Start(Network.id(1), new Salt(0, 0)), Gcm.ofRuntime())
                   .seal(new byte[0]))
           .getInt(8);
 

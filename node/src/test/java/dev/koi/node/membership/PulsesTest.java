@@ -3,6 +3,7 @@ package dev.koi.node.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.message.Card;
 import dev.koi.core.message.Claim;
@@ -124,7 +125,7 @@ class PulsesTest {
             "1",
             Duration.ofMillis(pulse),
             null,
-            HighWater.NONE);
+            HighWater.NONE, FeatureLevel.INITIAL);
     return new Heartbeat(
         card, claim, Agreed.EMPTY, List.of(), Duration.ZERO, List.of(B), pulse, 0, null);
   }

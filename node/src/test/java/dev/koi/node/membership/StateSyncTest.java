@@ -244,7 +244,7 @@ class StateSyncTest {
   void changesOfAnotherNodeAreIgnoredAndUnreadableOnesLeadToASnapshot() throws MalformedMessage {
     Pair pair = settled(2);
     StateSync.Changes garbage =
-        new StateSync.Changes(pair.state.revision(), List.of(Bytes.wrap(new byte[] {-1})));
+        new StateSync.Changes(pair.state.revision(), List.of(Bytes.wrap(new byte[] {-1})), null);
     Peer other =
         Heard.NOBODY.heartbeat(Fixtures.heartbeat(B, 2, STORE, Agreed.EMPTY, 1), pair.now).peer(B);
     assertThat(pair.replica.receive(other, garbage, pair.now)).isFalse();
@@ -260,7 +260,7 @@ class StateSyncTest {
     Agreed state =
         new Pair(0, 200)
             .state
-            .replay(new Change.Granted(name, new Epoch(1), HOLDER))
+            .replay(new Change.Granted(name, new Epoch(1), HOLDER, null))
             .replay(new Change.GroupWished(name, A.node(), new Wish(true, 0)))
             .replay(new Change.GroupMaintained(name, true, 0));
     Agreed read = Excerpt.atLevelOne(Excerpt.of(state, true));
@@ -281,12 +281,12 @@ class StateSyncTest {
       for (int n = 1; n <= 3; n++) {
         state =
             state
-                .replay(new Change.Granted(name, new Epoch(n), HOLDER))
+                .replay(new Change.Granted(name, new Epoch(n), HOLDER, null))
                 .replay(
                     new Change.Released(
                         name, new Epoch(n), B, new Proof.TakenDown(), Long.MAX_VALUE));
       }
-      state = state.replay(new Change.Granted(name, new Epoch(4), HOLDER));
+      state = state.replay(new Change.Granted(name, new Epoch(4), HOLDER, null));
       promises.add(
           new Promise(name, new Epoch(4), B, HOLDER.timing(), false, Duration.ofDays(9), false));
     }
@@ -356,8 +356,8 @@ class StateSyncTest {
       Holder holder = scope == null || scope.includes(state.spec(), name) ? HOLDER : OTHER;
       commit(
           group.holder() == null
-              ? new Change.Granted(name, group.epoch().next(), holder)
-              : new Change.Lapsed(name, group.epoch()));
+              ? new Change.Granted(name, group.epoch().next(), holder, null)
+              : new Change.Lapsed(name, group.epoch(), false));
     }
 
     /** So many changes are committed, and their announcement is lost. */

@@ -29,7 +29,8 @@ class AlertsTest {
   private List<StatusView.Problem> problems = List.of();
 
   private List<String> at(int second) {
-    var service = new StatusView.Service("db", "pg", ServiceState.STARTED, null, failed, null);
+    var service =
+        new StatusView.Service("db", "pg", ServiceState.STARTED, null, failed, null, null);
     var c =
         new StatusView.Node(
             "c",
@@ -43,8 +44,14 @@ class AlertsTest {
             null,
             List.of(service),
             List.of(),
-            List.of());
-    var db = new StatusView.Group("db", null, 1L, phase, null, manual, null, List.of());
+            List.of(),
+            false,
+            null,
+            null,
+            false);
+    var db =
+        new StatusView.Group(
+            "db", null, 1L, phase, null, manual, null, List.of(), null, 0, 0, null, null);
     var status =
         new StatusView(
             1,
@@ -58,7 +65,9 @@ class AlertsTest {
             problems,
             List.of(db),
             List.of(c),
-            3);
+            3,
+            null,
+            null);
     return tracker.update(AlertConditions.of(status, "b"), Instant.ofEpochSecond(second)).stream()
         .map(
             alert ->

@@ -33,7 +33,8 @@ class ChannelScriptsTest {
   ChannelScriptsTest(@TempDir Path folder) throws IOException {
     runDir = Files.createDirectory(folder.resolve("run"));
     launcher =
-        new RealScripts(new RealScripts.Home(GuardBinary.PATH, runDir), null, inbox, (_, _) -> {});
+        new RealScripts(
+            new RealScripts.Home(GuardBinary.PATH, runDir), null, null, inbox, (_, _) -> {});
     scripts = new ChannelScripts(launcher, runDir, inbox, (_, _) -> {});
   }
 

@@ -28,7 +28,7 @@ class DatabaseTemplatesTest {
   }
 
   private boolean isDatabase() {
-    var found = (Event.Found) new ServiceFolder(GroupName.DEFAULT, folder, folder).scan();
+    var found = (Event.Found) new ServiceFolder(GroupName.DEFAULT, folder, folder, null).scan();
     return found.services().getFirst().options().isDatabase();
   }
 }

@@ -43,7 +43,7 @@ class GroupDevicesTest {
   }
 
   private ServiceSpec mount() {
-    var found = (Event.Found) new ServiceFolder(GroupName.DEFAULT, folder, folder).scan();
+    var found = (Event.Found) new ServiceFolder(GroupName.DEFAULT, folder, folder, null).scan();
     return found.services().getLast();
   }
 

@@ -71,7 +71,7 @@ class MulticastTest {
         assertThatThrownBy(() -> open(port, port, true, new Inbox()))
             .isInstanceOf(IOException.class)
             .hasMessageContaining("UDP port " + port + " is in use");
-        assertThatThrownBy(() -> UdpDatagrams.open(new UdpDatagrams.Settings(port, false), inboxB))
+        assertThatThrownBy(() -> UdpDatagrams.open(new UdpDatagrams.Settings(port, false, List.of(), true), inboxB))
             .isInstanceOf(IOException.class);
         assertThat(other.port()).isNotEqualTo(first.port());
       }
@@ -119,7 +119,7 @@ class MulticastTest {
 
   private static int freePort() throws IOException {
     try (UdpDatagrams any =
-        UdpDatagrams.open(new UdpDatagrams.Settings(0, false), _ -> {})) {
+        UdpDatagrams.open(new UdpDatagrams.Settings(0, false, List.of(), true), _ -> {})) {
       return any.port();
     }
   }

@@ -18,6 +18,7 @@ import dev.koi.node.journal.DamagedJournal;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Ledger;
 import dev.koi.node.port.Ledger.Word;
+import dev.koi.node.port.Measurements;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -151,7 +152,7 @@ class RealLedgerTest {
   }
 
   private RealLedger open() throws IOException, DamagedJournal {
-    return new RealLedger(state, inbox);
+    return new RealLedger(state, inbox, Measurements.NONE);
   }
 
   private <T extends Word> T await(Class<T> type) {

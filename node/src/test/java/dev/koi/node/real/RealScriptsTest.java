@@ -29,11 +29,7 @@ class RealScriptsTest extends ScriptsContractTest {
 
   RealScriptsTest(@TempDir Path runDir) throws IOException {
     scripts =
-        new RealScripts(
-            new RealScripts.Home(GuardBinary.PATH, runDir),
-            null,
-            inbox,
-            (label, line) -> lines.add(label + ": " + line));
+        new RealScripts(new RealScripts.Home(GuardBinary.PATH, runDir), null, null, inbox, (label, line) -> lines.add(label + ": " + line));
   }
 
   @Override
@@ -119,7 +115,7 @@ class RealScriptsTest extends ScriptsContractTest {
   void aMissingLauncherIsSaidByName() {
     Path missing = folder.resolve("koi-guard");
     RealScripts.Home home = new RealScripts.Home(missing, folder);
-    assertThatThrownBy(() -> new RealScripts(home, null, inbox, (_, _) -> {}))
+    assertThatThrownBy(() -> new RealScripts(home, null, null, inbox, (_, _) -> {}))
         .isInstanceOf(IOException.class)
         .hasMessageContaining("the launcher " + missing + " cannot be started");
   }
@@ -165,11 +161,7 @@ class RealScriptsTest extends ScriptsContractTest {
     scripts.close();
     Path binary = Files.createSymbolicLink(folder.resolve("koi-guard"), GuardBinary.PATH);
     scripts =
-        new RealScripts(
-            new RealScripts.Home(binary, folder),
-            null,
-            inbox,
-            (label, line) -> lines.add(label + ": " + line));
+        new RealScripts(new RealScripts.Home(binary, folder), null, null, inbox, (label, line) -> lines.add(label + ": " + line));
     launchShell(1, "echo ready; exec sleep 1000");
     awaitReady();
     Files.delete(binary);

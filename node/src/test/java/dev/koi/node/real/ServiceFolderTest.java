@@ -125,7 +125,7 @@ class ServiceFolderTest {
   @Test
   void whatCannotBeReadIsNoEmptyFolder() throws IOException {
     for (Path none : List.of(services.resolve("none"), Files.createFile(services.resolve("file")))) {
-      Event.Unread look = (Event.Unread) new ServiceFolder(GroupName.DEFAULT, none, services).scan();
+      Event.Unread look = (Event.Unread) new ServiceFolder(GroupName.DEFAULT, none, services, null).scan();
       assertThat(look.why()).contains(none.toString()).doesNotContain("Exception");
     }
   }
@@ -143,7 +143,7 @@ class ServiceFolderTest {
     List<Event> told = Collections.synchronizedList(new ArrayList<>());
     ServiceWatch watch = watch(folder(), NEVER, told::add);
     watch.close();
-    Event.Unread late = new Event.Unread("late");
+    Event.Unread late = new Event.Unread(GroupName.DEFAULT, "late", false);
     watch.post(late);
     assertThat(told).doesNotContain(late);
   }
@@ -217,7 +217,7 @@ class ServiceFolderTest {
   void aFolderThatComesLaterIsFoundAtTheNextUnaskedLook() throws IOException {
     Inbox inbox = new Inbox();
     Path later = services.resolve("later");
-    ServiceFolder folder = new ServiceFolder(GroupName.DEFAULT, later, services);
+    ServiceFolder folder = new ServiceFolder(GroupName.DEFAULT, later, services, null);
     try (ServiceWatch _ = watch(folder, Duration.ofMillis(20), inbox)) {
       inbox.await(Event.Unread.class);
       Files.createDirectory(later);
@@ -226,7 +226,7 @@ class ServiceFolderTest {
   }
 
   private ServiceFolder folder() {
-    return new ServiceFolder(GroupName.DEFAULT, services, Path.of("/work-here"));
+    return new ServiceFolder(GroupName.DEFAULT, services, Path.of("/work-here"), null);
   }
 
   private ServiceWatch watch(ServiceFolder folder, Duration rescan, Consumer<Event> inbox) {

@@ -23,6 +23,7 @@ import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.MemberId;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.Tiebreak;
 import dev.koi.core.raft.Ballot;
 import dev.koi.core.raft.Content;
 import dev.koi.core.raft.Entry;
@@ -38,6 +39,7 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Ledger;
 import dev.koi.node.port.Ledger.EtcdStart;
 import dev.koi.node.port.Ledger.Seed;
+import dev.koi.node.port.Measurements;
 import dev.koi.wire.backup.Backup;
 import dev.koi.wire.journal.Note;
 import dev.koi.wire.store.Image;
@@ -81,7 +83,9 @@ class StoreRecoveryTest {
         List.of(
             entry(
                 1, new Proposal.OfStore(new Store.Request(OLD, 1, new Command.Set(KEY, "logged")))),
-            entry(2, new Proposal.OfCluster(new Change.Granted(GroupName.DEFAULT, EPOCH, holder))),
+            entry(
+                2,
+                new Proposal.OfCluster(new Change.Granted(GroupName.DEFAULT, EPOCH, holder, null))),
             entry(3, new Proposal.OfCluster(new Change.Maintained(true))));
     try (JournalFolder journal =
         JournalFolder.open(Files.createDirectory(folder.resolve("store")))) {
@@ -95,12 +99,16 @@ class StoreRecoveryTest {
   }
 
   private void run(Instant now) throws IOException {
-    var cluster = new Configuration.Cluster(13, 0, "p", null, List.of(), List.of(A.name()), 50);
+    var cluster =
+        new Configuration.Cluster(
+            13, 0, "p", null, List.of(), List.of(A.name()), 50, null, Tiebreak.NONE, null);
     new StoreRecovery(folder, A.name(), cluster, said::add).run(now);
   }
 
   private void runWithEtcd() throws IOException {
-    var cluster = new Configuration.Cluster(13, 0, "p", null, List.of(), List.of(A.name()), 50);
+    var cluster =
+        new Configuration.Cluster(
+            13, 0, "p", null, List.of(), List.of(A.name()), 50, null, Tiebreak.NONE, null);
     EtcdConfig etcd = EtcdConfig.of(List.of(URI.create("http://127.0.0.1:2379")), "/koi/");
     new StoreRecovery(folder, A.name(), cluster.with(etcd), said::add).run(NOW);
   }
@@ -115,7 +123,7 @@ class StoreRecoveryTest {
     Store store = new Store();
     store.apply(new Store.Request(OLD, 1, new Command.Set(KEY, value)), 5);
     Holder holder = new Holder(new Incarnation(new NodeId(OLD), OLD, 1), LEASE, null, B.name());
-    Agreed agreed = Agreed.EMPTY.replay(new Change.Granted(GroupName.DEFAULT, EPOCH, holder));
+    Agreed agreed = Agreed.EMPTY.replay(new Change.Granted(GroupName.DEFAULT, EPOCH, holder, null));
     Backup backup = new Backup(NOW, 13, OLD, 5, SnapshotCodec.encode(new Image(store, agreed)));
     new RecoveryRequest(Kind.RESTORE, NOW, overwrite).write(folder, backup.encode());
     runWithEtcd();
@@ -123,7 +131,7 @@ class StoreRecoveryTest {
   }
 
   private Ledger.Found found() throws Exception {
-    try (RealLedger ledger = new RealLedger(folder, _ -> {})) {
+    try (RealLedger ledger = new RealLedger(folder, _ -> {}, Measurements.NONE)) {
       return requireNonNull(ledger.found());
     }
   }
@@ -140,7 +148,7 @@ class StoreRecoveryTest {
 
   @Test
   void aForcedStoreHasTheWholeLogOneVoterAndNoMaster() throws Exception {
-    new RecoveryRequest(Kind.FORCE_NEW_CLUSTER, NOW).write(folder, null);
+    new RecoveryRequest(Kind.FORCE_NEW_CLUSTER, NOW, false).write(folder, null);
     run(NOW);
     assertThat(found().cluster()).isNotEqualTo(OLD);
     assertThat(found().stored().snapshot().head().members().voters())
@@ -162,7 +170,7 @@ class StoreRecoveryTest {
     store.apply(new Store.Request(OLD, 1, JoinRecords.admit(foreign, "t", "u")), 5);
     Backup backup =
         new Backup(NOW, 13, OLD, 5, SnapshotCodec.encode(new Image(store, Agreed.EMPTY)));
-    new RecoveryRequest(Kind.RESTORE, NOW).write(folder, backup.encode());
+    new RecoveryRequest(Kind.RESTORE, NOW, false).write(folder, backup.encode());
     run(NOW);
     JoinRecords records = new JoinRecords(image().store());
     assertThat(records.nodes()).isEmpty();
@@ -173,10 +181,10 @@ class StoreRecoveryTest {
 
   @Test
   void aDamagedBackupOrAnExpiredRequestChangesNothing() throws Exception {
-    new RecoveryRequest(Kind.RESTORE, NOW).write(folder, new byte[100]);
+    new RecoveryRequest(Kind.RESTORE, NOW, false).write(folder, new byte[100]);
     assertThatThrownBy(() -> run(NOW)).hasMessageContaining("is as it was: it is not a backup");
     assertThat(files()).containsExactly("store");
-    new RecoveryRequest(Kind.FORCE_NEW_CLUSTER, NOW).write(folder, null);
+    new RecoveryRequest(Kind.FORCE_NEW_CLUSTER, NOW, false).write(folder, null);
     run(NOW.plus(Duration.ofMinutes(61)));
     assertThat(said).singleElement().asString().contains("expired");
     assertThat(files()).containsExactly("store");
@@ -185,7 +193,7 @@ class StoreRecoveryTest {
 
   @Test
   void aRecoveryThatCrashedBetweenItsRenamesIsFinished() throws Exception {
-    new RecoveryRequest(Kind.FORCE_NEW_CLUSTER, NOW).write(folder, null);
+    new RecoveryRequest(Kind.FORCE_NEW_CLUSTER, NOW, false).write(folder, null);
     run(NOW);
     UUID forced = found().cluster();
     Files.move(folder.resolve("store"), folder.resolve("store.new"));
@@ -235,22 +243,22 @@ class StoreRecoveryTest {
 
   @Test
   void anElectorOfEtcdBeginsNoEmptyStoreOfEitherBackend() throws Exception {
-    new RecoveryRequest(Kind.REJOIN, NOW).write(folder, null);
+    new RecoveryRequest(Kind.REJOIN, NOW, false).write(folder, null);
     runWithEtcd();
     assertThat(etcdStart(NOW).mayFound()).isFalse();
-    try (RealLedger ledger = new RealLedger(folder, _ -> {})) {
+    try (RealLedger ledger = new RealLedger(folder, _ -> {}, Measurements.NONE)) {
       ledger.joinedEtcd(OLD);
     }
     assertThatThrownBy(() -> run(NOW)).hasMessageContainingAll("a store in etcd", "koi restore");
-    new RecoveryRequest(Kind.REJOIN, NOW).write(folder, null);
+    new RecoveryRequest(Kind.REJOIN, NOW, false).write(folder, null);
     run(NOW);
   }
 
   @Test
   void aNodeThatRejoinsRemembersWhichStoreItLeft() throws Exception {
-    new RecoveryRequest(Kind.REJOIN, NOW).write(folder, null);
+    new RecoveryRequest(Kind.REJOIN, NOW, false).write(folder, null);
     run(NOW);
-    try (RealLedger ledger = new RealLedger(folder, _ -> {})) {
+    try (RealLedger ledger = new RealLedger(folder, _ -> {}, Measurements.NONE)) {
       assertThat(ledger.found()).isNull();
       assertThat(ledger.origin().left()).isEqualTo(OLD);
     }
@@ -295,7 +303,7 @@ class StoreRecoveryTest {
 
   private Ledger.Word replace(Ledger.Found next, Ledger.Origin origin) throws Exception {
     BlockingQueue<Event> events = new LinkedBlockingQueue<>();
-    try (RealLedger ledger = new RealLedger(folder, events::add)) {
+    try (RealLedger ledger = new RealLedger(folder, events::add, Measurements.NONE)) {
       ledger.replace(next, origin);
       return ((Event.Kept) events.take()).word();
     }

@@ -9,6 +9,7 @@ import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -103,6 +104,6 @@ class UdpDatagramsTest {
 
   private static UdpDatagrams open(int port, boolean increment, Consumer<Event> inbox)
       throws IOException {
-    return UdpDatagrams.open(new UdpDatagrams.Settings(port, increment), inbox);
+    return UdpDatagrams.open(new UdpDatagrams.Settings(port, increment, List.of(), true), inbox);
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.koi.core.agreed.Agreed;
 import dev.koi.core.agreed.Change;
 import dev.koi.core.agreed.ClusterSpec;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Heard;
@@ -45,7 +46,16 @@ class GroupPeersTest {
     Incarnation run = new Incarnation(id, new UUID(0, 1), 1);
     Card card =
         new Card(
-            run, new NodeName(name), true, runner, 0, "1", Duration.ZERO, null, HighWater.NONE);
+            run,
+            new NodeName(name),
+            true,
+            runner,
+            0,
+            "1",
+            Duration.ZERO,
+            null,
+            HighWater.NONE,
+            FeatureLevel.INITIAL);
     card = card.withDistant(name.equals("d"));
     Claim claim = new Claim.Listening();
     heard =

@@ -3,6 +3,7 @@ package dev.koi.node.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.lease.Safeguards;
@@ -37,10 +38,33 @@ class MemoryShareTest {
     Incarnation run = new Incarnation(id, new UUID(0, 1), 1);
     Card card =
         new Card(
-            run, new NodeName(name), true, runner, 0, "1", Duration.ZERO, null, HighWater.NONE);
+            run,
+            new NodeName(name),
+            true,
+            runner,
+            0,
+            "1",
+            Duration.ZERO,
+            null,
+            HighWater.NONE,
+            FeatureLevel.INITIAL);
     var heartbeat =
         new Message.Heartbeat(
-            card.withMemory(memory),
+            new Card(
+                card.incarnation(),
+                card.name(),
+                card.elector(),
+                card.runner(),
+                card.priority(),
+                card.version(),
+                card.uptime(),
+                card.machine(),
+                card.highWater(),
+                card.supportedLevel(),
+                false,
+                null,
+                false,
+                memory),
             new Claim.Listening(),
             Agreed.EMPTY,
             List.of(),
@@ -49,7 +73,7 @@ class MemoryShareTest {
             1,
             0,
             null);
-    var policy = new ReplicationPolicy(1, false, true);
+    var policy = new ReplicationPolicy(1, false, true, true, null);
     var replica =
         new ReplicaReport(policy, ReplicaReport.State.IDLE, Epoch.NONE, null, false, null, null);
     List<GroupReport> groups =

@@ -2,6 +2,7 @@ package dev.koi.node.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Event;
@@ -14,10 +15,10 @@ class ShelfTest {
 
   @Test
   void aFolderThatCannotBeReadChangesNothing() {
-    Event.Unread broken = new Event.Unread("a stale file handle");
+    Event.Unread broken = new Event.Unread(GroupName.DEFAULT, "a stale file handle", false);
     assertThat(shelf.look(broken)).as("before the first look that succeeds").isNull();
     assertThat(shelf.failure()).isEqualTo("a stale file handle");
-    assertThat(shelf.look(new Event.Found(List.of(), List.of()))).isEmpty();
+    assertThat(shelf.look(new Event.Found(GroupName.DEFAULT, List.of(), List.of(), List.of()))).isEmpty();
     assertThat(shelf.failure()).isNull();
     assertThat(shelf.look(broken)).isNull();
   }

@@ -21,7 +21,7 @@ class PidFileTest {
   @Test
   void itNamesThisProcessAndIsRemovedAtTheEnd() throws CannotStart, IOException {
     Path file = folder.resolve("pid");
-    try (PidFile _ = PidFile.take(file)) {
+    try (PidFile _ = PidFile.take(file, 0)) {
       assertThat(file).hasContent(ProcessHandle.current().pid() + "\n");
     }
     assertThat(file).doesNotExist();
@@ -30,7 +30,7 @@ class PidFileTest {
   @Test
   void oneOfALivingProcessIsRefusedAndLeftAlone() throws IOException {
     Path file = Files.writeString(folder.resolve("pid"), PARENT + "\n");
-    assertThatThrownBy(() -> PidFile.take(file))
+    assertThatThrownBy(() -> PidFile.take(file, 0))
         .isInstanceOf(CannotStart.class)
         .hasMessageContaining("process " + PARENT);
     assertThat(file).hasContent(PARENT + "\n");
@@ -40,7 +40,7 @@ class PidFileTest {
   void oneThatWasWrittenBeforeItsProcessBeganIsStale() throws IOException, CannotStart {
     Path file = Files.writeString(folder.resolve("pid"), PARENT + "\n");
     Files.setLastModifiedTime(file, FileTime.from(Instant.EPOCH));
-    PidFile.take(file).close();
+    PidFile.take(file, 0).close();
     assertThat(file).doesNotExist();
   }
 
@@ -49,14 +49,14 @@ class PidFileTest {
     Process gone = new ProcessBuilder("true").start();
     gone.waitFor();
     Path file = Files.writeString(folder.resolve("pid"), gone.pid() + "\n");
-    PidFile.take(file).close();
+    PidFile.take(file, 0).close();
     assertThat(file).doesNotExist();
   }
 
   @Test
   void aFileThatHoldsSomethingElseIsNotOverwritten() throws IOException {
     Path file = Files.writeString(folder.resolve("pid"), "node { runner true }\n");
-    assertThatThrownBy(() -> PidFile.take(file))
+    assertThatThrownBy(() -> PidFile.take(file, 0))
         .isInstanceOf(CannotStart.class)
         .hasMessageContaining("no process id");
     assertThat(file).hasContent("node { runner true }\n");
@@ -64,7 +64,7 @@ class PidFileTest {
 
   @Test
   void aPlaceThatIsNotThereIsSaid() {
-    assertThatThrownBy(() -> PidFile.take(folder.resolve("none/pid")))
+    assertThatThrownBy(() -> PidFile.take(folder.resolve("none/pid"), 0))
         .isInstanceOf(CannotStart.class)
         .hasMessageContaining("cannot write the pid file");
   }

@@ -148,7 +148,7 @@ class ReloadSlipsTest {
   @Test
   void anOldSlipDoesNotBlockTheRecoveryOfTheStore() throws IOException {
     start(FILE.replace("runners", "runers").replace("name a", "name a state_dir HOME"));
-    new RecoveryRequest(RecoveryRequest.Kind.REJOIN, Instant.now()).write(home, null);
+    new RecoveryRequest(RecoveryRequest.Kind.REJOIN, Instant.now(), false).write(home, null);
     assertThat(files.readForReload()).isInstanceOf(Reread.Fresh.class);
   }
 

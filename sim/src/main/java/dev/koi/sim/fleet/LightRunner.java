@@ -7,7 +7,9 @@ import dev.koi.node.daemon.Daemon;
 import dev.koi.node.port.Clock;
 import dev.koi.node.port.Entropy;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Handovers;
 import dev.koi.node.port.Journal;
+import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -64,8 +66,10 @@ final class LightRunner {
             guards,
             (_, _) -> {},
             files,
-            this::log);
-    this.daemon = new Daemon(settings, ports);
+            this::log,
+            Measurements.NONE,
+            Handovers.NONE);
+    this.daemon = new Daemon(settings, ports, null);
     daemon.start();
   }
 

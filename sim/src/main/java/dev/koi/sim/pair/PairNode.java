@@ -41,7 +41,8 @@ final class PairNode {
       new PairFacts.Times(WAIT, Duration.ofSeconds(22), Duration.ofSeconds(60));
 
   private static final RaftSettings.Pace PACE =
-      new RaftSettings.Pace(HEARTBEAT, Duration.ofMillis(250), Duration.ofMillis(400));
+      new RaftSettings.Pace(
+          HEARTBEAT, Duration.ofMillis(250), Duration.ofMillis(400), Duration.ZERO);
   private static final RaftSettings.Limits LIMITS =
       new RaftSettings.Limits(1_000, 8, 2, 2_000, 2_000);
 
@@ -199,8 +200,10 @@ final class PairNode {
       apply(new RaftInput.ChangeMembers(0, new MembersChange.AddLearner(other.journal.member)));
     } else if (other.is(
         node -> self.equals(node.state.leader()) && node.state.term() == state.term())) {
-      other.ifUp(node -> node.apply(new RaftInput.LeaderHeard(self, state.term())));
-      apply(new RaftInput.Beat(world.now().plus(HEARTBEAT), Map.of(peer, world.now())));
+      other.ifUp(node -> node.apply(new RaftInput.LeaderHeard(self, state.term(), Duration.ZERO)));
+      apply(
+          new RaftInput.Beat(
+              world.now().plus(HEARTBEAT), Map.of(peer, world.now()), Duration.ZERO));
     }
   }
 

@@ -12,8 +12,6 @@ import static dev.koi.wire.api.Command.Needs.A_NODE;
 import static dev.koi.wire.api.Command.Needs.GROUP_AND_NODE;
 import static dev.koi.wire.api.Command.Needs.NOTHING;
 
-import org.jspecify.annotations.Nullable;
-
 /**
  * The requests that a daemon answers. Each has its name, the node that answers, who may ask, the
  * feature level whose daemons know it, what it must name, and a summary for the OpenAPI file.
@@ -173,16 +171,6 @@ public enum Command {
     this.level = level;
     this.needs = needs;
     this.summary = summary;
-  }
-
-  /** The command of this name, null if there is none. */
-  public static @Nullable Command named(String word) {
-    for (Command command : values()) {
-      if (command.word.equals(word)) {
-        return command;
-      }
-    }
-    return null;
   }
 
   /** Its name in JSON and on the command line. */

@@ -276,6 +276,20 @@ public record Request(
     return new Request(VERSION, command, node, null, null, false, false, 0, null, null, null, null);
   }
 
+  /** The events of a node, of a group, or of all; it waits so long for a new one. */
+  public static Request ofEvents(
+      @Nullable String node, @Nullable String group, EventsRequest which, long waitMillis) {
+    return new Request(
+        VERSION, Command.EVENTS, node, group, null, false, false, waitMillis, null, null, which, null);
+  }
+
+  /** The same with the options that all orders share. */
+  public Request withOptions(@Nullable String why, boolean forced, boolean atOnce, long waitMillis) {
+    return new Request(
+        version, command, node, group, why, forced, atOnce, waitMillis, on, kv, events, by, forMillis,
+        summary, page, acceptDataLoss, argument, explain, zone);
+  }
+
   /** The command about the store. */
   public static Request ofStore(Command command, KvRequest kv) {
     return new Request(VERSION, command, null, null, null, false, false, 0, null, kv, null, null);

@@ -62,26 +62,6 @@ public record StatusView(
   }
 
   /**
-   * Without a store. Add no constructor with as many parameters as the record has distinct types: the
-   * JSON generator would take it for the canonical one.
-   */
-  public StatusView(
-      int version, int cluster, String observer, Verdict verdict, @Nullable String leader, long term,
-      Electors electors, boolean maintenance, List<Problem> problems, List<Group> groups, List<Node> nodes,
-      @Nullable Integer level) {
-    this(
-        version, cluster, observer, verdict, leader, term, electors, maintenance, problems, groups, nodes,
-        level, null, null);
-  }
-
-  /** The same with other groups. */
-  public StatusView withGroups(List<Group> newGroups) {
-    return new StatusView(
-        version, cluster, observer, verdict, leader, term, electors, maintenance, problems, newGroups, nodes,
-        level, store, tiebreak);
-  }
-
-  /**
    * Maintenance of one group or one node.
    *
    * @param until when it ends by itself, null if it does not
@@ -322,19 +302,6 @@ public record StatusView(
     public List<GroupService> knownServices() {
       return services == null ? List.of() : services;
     }
-
-    /** One without maintenance or failures. */
-    public Group(
-        String name,
-        @Nullable String master,
-        @Nullable Long epoch,
-        Phase phase,
-        @Nullable Long untilMillis,
-        boolean manual,
-        @Nullable Instant since,
-        List<Candidate> candidates) {
-      this(name, master, epoch, phase, untilMillis, manual, since, candidates, null, 0, 0, null, master);
-    }
   }
 
   /**
@@ -409,25 +376,6 @@ public record StatusView(
       limitations = Checks.laterList(limitations, "nodes.limitations");
     }
 
-    /** One without a zone that is neither drained nor in maintenance. */
-    public Node(
-        String name,
-        String id,
-        boolean elector,
-        boolean runner,
-        NodeState state,
-        @Nullable String address,
-        @Nullable Long heardMillis,
-        @Nullable Long uptimeSeconds,
-        @Nullable String version,
-        List<Service> services,
-        List<Path> paths,
-        List<String> limitations) {
-      this(
-          name, id, elector, runner, state, address, heardMillis, uptimeSeconds, version, services, paths,
-          limitations, false, null, null, false);
-    }
-
     /** The same with other limitations. */
     public Node with(List<String> others) {
       return new Node(
@@ -483,17 +431,6 @@ public record StatusView(
       Checks.present(group, "services.group");
       Checks.present(name, "services.name");
       Checks.present(state, "services.state");
-    }
-
-    /** One that is no ranking check. */
-    public Service(
-        String group,
-        String name,
-        ServiceState state,
-        @Nullable String action,
-        boolean failed,
-        @Nullable String message) {
-      this(group, name, state, action, failed, message, null);
     }
 
     /** Whether it is a ranking check that fails. */

@@ -49,11 +49,6 @@ public final class Sealer {
     return other;
   }
 
-  /** Of a node. */
-  public static Sealer ofNode(KeyRing ring, int cluster, Start start) {
-    return ofNode(ring, cluster, start, Gcm.ofRuntime());
-  }
-
   /** Of a node, which seals much. */
   public static Sealer ofNode(KeyRing ring, int cluster, Start start, Gcm gcm) {
     return new Sealer(ring, cluster, start, Header.Kind.NODE, gcm);

@@ -11,8 +11,4 @@ import dev.koi.core.store.Store;
  */
 public record Image(Store store, Agreed agreed) {
 
-  /** Before the first entry. */
-  public static Image empty() {
-    return new Image(new Store(), Agreed.EMPTY);
-  }
 }

@@ -186,7 +186,7 @@ class ApiJsonTest {
                 null,
                 false,
                 since,
-                List.of(new StatusView.Candidate("a", true, "Standby")))),
+                List.of(new StatusView.Candidate("a", true, "Standby")), null, 0, 0, null, "b")),
         List.of(
             new StatusView.Node(
                 "a",
@@ -200,13 +200,13 @@ class ApiJsonTest {
                 "1.0.0",
                 List.of(
                     new StatusView.Service(
-                        "default", "ping", ServiceState.STARTED, "status", false, null)),
+                        "default", "ping", ServiceState.STARTED, "status", false, null, null)),
                 List.of(
                     new StatusView.Path(
                         "10.0.0.1:42012", PathKind.CONFIGURED, 412L, 0, 42L),
                     new StatusView.Path(
                         "239.192.0.13:42012", PathKind.MULTICAST, null, null, 900L)),
-                List.of("Cannot lock the guards in memory")),
+                List.of("Cannot lock the guards in memory"), false, null, null, false),
             new StatusView.Node(
                 "b",
                 ID_B,
@@ -219,8 +219,8 @@ class ApiJsonTest {
                 null,
                 List.of(),
                 List.of(),
-                List.of())),
-                1);
+                List.of(), false, null, null, false)),
+                1, null, null);
   }
 
   @Test

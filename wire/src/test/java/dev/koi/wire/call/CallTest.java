@@ -9,6 +9,7 @@ import dev.koi.core.time.Moment;
 import dev.koi.wire.datagram.MessageCodec;
 import dev.koi.wire.frame.Frame;
 import dev.koi.wire.frame.Packet;
+import dev.koi.wire.seal.Gcm;
 import dev.koi.wire.seal.KeyRing;
 import dev.koi.wire.seal.Salt;
 import dev.koi.wire.seal.Sealer;
@@ -32,8 +33,8 @@ class CallTest {
   private static final Duration REACH = Duration.ofSeconds(6);
 
   private final KeyRing ring = ring(1);
-  private final Sealer a = Sealer.ofNode(ring, CLUSTER, start(1, 10));
-  private final Sealer b = Sealer.ofNode(ring, CLUSTER, start(2, 20));
+  private final Sealer a = Sealer.ofNode(ring, CLUSTER, start(1, 10), Gcm.ofRuntime());
+  private final Sealer b = Sealer.ofNode(ring, CLUSTER, start(2, 20), Gcm.ofRuntime());
 
   @Test
   void itKnocksEverywhereOnePlaceAfterTheOther() {
@@ -60,7 +61,7 @@ class CallTest {
     Call call = call(true);
     Frame other = new Frame.Challenge(new Salt(1, 1), 5);
     assertThat(call.receive(A, seal(a, other), BEGIN)).isEmpty();
-    Sealer stranger = Sealer.ofNode(ring(2), CLUSTER, start(1, 10));
+    Sealer stranger = Sealer.ofNode(ring(2), CLUSTER, start(1, 10), Gcm.ofRuntime());
     assertThat(call.receive(A, seal(stranger, challenge(5)), BEGIN)).isEmpty();
     Sealer caller = Sealer.ofCaller(ring, CLUSTER, start(1, 10));
     assertThat(call.receive(A, seal(caller, challenge(5)), BEGIN)).isEmpty();
@@ -82,7 +83,7 @@ class CallTest {
   void anOrderIsNotRepeatedToADaemonThatBeganAnew() {
     Call call = call(true);
     call.receive(A, seal(a, challenge(5)), BEGIN);
-    Sealer again = Sealer.ofNode(ring, CLUSTER, start(1, 11));
+    Sealer again = Sealer.ofNode(ring, CLUSTER, start(1, 11), Gcm.ofRuntime());
     assertThat(call.receive(A, seal(again, challenge(6)), after(500))).isEmpty();
     assertThat(call.outcome()).isEqualTo(new Outcome.BegunAnew(A));
   }

@@ -83,7 +83,8 @@ final class MessageArbitraries {
                           .carrying(letters.stream().map(b -> new Message.Letter(Bytes.wrap(b))).toList());
                     }),
             combine(ANY_LONG, ANY_LONG, ANY_LONG, ANY_LONG, DURATIONS, DURATIONS, DURATIONS.list())
-                .as(Message.Pulse::new),
+                .as((a, b, c, d, mute, up, ages) ->
+                    new Message.Pulse(a, b, c, d, mute, up, ages, Duration.ZERO, Duration.ZERO, List.of())),
             ANY_LONG.map(Message.Unheard::new),
             combine(ANY_LONG, groupReports().list().ofMaxSize(3), safeguards()).as(Message.Report::new),
             ANY_LONG.map(Message.ReportSeen::new),
@@ -207,7 +208,8 @@ final class MessageArbitraries {
   }
 
   private static Arbitrary<GroupReport> groupReports() {
-    Arbitrary<Held> held = combine(EPOCHS, TIMINGS, Arbitraries.of(Held.Phase.class)).as(Held::new);
+    Arbitrary<Held> held = combine(EPOCHS, TIMINGS, Arbitraries.of(Held.Phase.class))
+        .as((epoch, timing, phase) -> new Held(epoch, timing, phase, Held.Continuity.STEADY));
     Arbitrary<ServiceName> names =
         Arbitraries.strings().alpha().withChars(" #~\u00e4").ofMinLength(1).map(ServiceName::new);
     Arbitrary<ServiceReport> services =

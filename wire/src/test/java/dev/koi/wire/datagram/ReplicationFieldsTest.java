@@ -31,7 +31,7 @@ class ReplicationFieldsTest {
     for (ReplicaReport.State state : ReplicaReport.State.values()) {
       ReplicaReport full =
           new ReplicaReport(
-              new ReplicationPolicy(2, true, false),
+              new ReplicationPolicy(2, true, false, true, null),
               state,
               new Epoch(7),
               Position.of(3, Long.MAX_VALUE),
@@ -99,7 +99,7 @@ class ReplicationFieldsTest {
     for (var answer : Arrays.asList(null, new ReplicaReport.FinalAnswer(Epoch.NONE, null))) {
       ReplicaReport report =
           new ReplicaReport(
-              new ReplicationPolicy(1, false, true),
+              new ReplicationPolicy(1, false, true, true, null),
               ReplicaReport.State.IDLE,
               Epoch.NONE,
               null,

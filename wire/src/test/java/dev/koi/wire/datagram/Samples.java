@@ -1,6 +1,7 @@
 package dev.koi.wire.datagram;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.Freed;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.agreed.GroupState;
@@ -161,7 +162,7 @@ final class Samples {
 
   private static void ofDeltas(SortedMap<String, Message> all) {
     Bytes bytes = Bytes.wrap(new byte[] {1, 2, 3});
-    all.put("state-changes", new StateSync.Changes(41, List.of(bytes, bytes)));
+    all.put("state-changes", new StateSync.Changes(41, List.of(bytes, bytes), null));
     StateSync.Omitted omitted =
         new StateSync.Omitted(200, new HighWater(new Epoch(77), Duration.ofMillis(2_046)));
     all.put("state-changes-omitted", new StateSync.Changes(41, List.of(bytes), omitted));
@@ -234,7 +235,7 @@ final class Samples {
         "0.1.0",
         Duration.ofHours(1),
         machine,
-        highWater);
+        highWater, FeatureLevel.INITIAL);
   }
 
   private static Message seated(Seat seat) {
@@ -282,7 +283,7 @@ final class Samples {
 
   private static Message pulse() {
     List<Duration> ages = List.of(Duration.ofMillis(80), Duration.ZERO);
-    return new Message.Pulse(0x5a5aL, 1000, 1003, 999, Duration.ofMillis(600), Duration.ofHours(1), ages);
+    return new Message.Pulse(0x5a5aL, 1000, 1003, 999, Duration.ofMillis(600), Duration.ofHours(1), ages, Duration.ZERO, Duration.ZERO, List.of());
   }
 
   private static Agreed agreed() {
@@ -303,7 +304,7 @@ final class Samples {
             new ServiceName("ping"), ServiceState.STARTED, Action.STATUS, false, "it pings");
     ServiceReport failed =
         new ServiceReport(new ServiceName("web server"), ServiceState.FAILED, null, true, "");
-    Held held = new Held(SEVEN, Profile.FAST.lease(), Held.Phase.DEMOTING);
+    Held held = new Held(SEVEN, Profile.FAST.lease(), Held.Phase.DEMOTING, Held.Continuity.STEADY);
     return new Message.Report(
         3,
         List.of(

@@ -84,7 +84,7 @@ final class EnvelopeArbitraries {
             appends(),
             inAnyTerm(
                 combine(NUMBERS, NUMBERS, ASKS.injectNull(0.3))
-                    .as((a, b, ask) -> new RaftMessage.Accepted(Math.max(a, b), Math.min(a, b), ask))),
+                    .as((a, b, ask) -> new RaftMessage.Accepted(Math.max(a, b), Math.min(a, b), ask, 0))),
             combine(PLACES, STEPS, STEPS, ASKS.injectNull(0.3))
                 .as(
                     (p, behind, later, ask) ->

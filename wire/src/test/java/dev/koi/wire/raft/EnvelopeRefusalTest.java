@@ -83,15 +83,15 @@ class EnvelopeRefusalTest {
       refused(TERM, new RaftMessage.Append(bad, 2, List.of(), 0, ASK), "an index is less than 2^49");
       refused(
           TERM, new RaftMessage.Append(2, 2, List.of(), bad, ASK), "a commit index is less than 2^49");
-      refused(TERM, new RaftMessage.Accepted(bad, 0, ASK), "what was received is less than 2^49");
-      refused(TERM, new RaftMessage.Accepted(0, bad, ASK), "what is on disk is less than 2^49");
+      refused(TERM, new RaftMessage.Accepted(bad, 0, ASK, 0), "what was received is less than 2^49");
+      refused(TERM, new RaftMessage.Accepted(0, bad, ASK, 0), "what is on disk is less than 2^49");
       refused(
           TERM, new RaftMessage.Rejected(bad, 2, 2, ASK), "the index of the entry before is less than 2^49");
       refused(TERM, new RaftMessage.Rejected(9, bad, 2, ASK), "an index is less than 2^49");
       refused(TERM, new RaftMessage.ChunkTaken(bad, 2, ASK), "a snapshot's index is less than 2^49");
       RaftMessage.Ask ask = new RaftMessage.Ask(bad, 5);
       refused(TERM, new RaftMessage.Append(2, 2, List.of(), 0, ask), "a round is less than 2^49");
-      refused(TERM, new RaftMessage.Accepted(2, 2, ask), "a round is less than 2^49");
+      refused(TERM, new RaftMessage.Accepted(2, 2, ask, 0), "a round is less than 2^49");
       refused(TERM, new RaftMessage.Rejected(2, 1, 1, ask), "a round is less than 2^49");
       refused(TERM, new RaftMessage.ChunkTaken(2, 2, ask), "a round is less than 2^49");
     }
@@ -145,7 +145,7 @@ class EnvelopeRefusalTest {
 
   @Test
   void whatIsOnDiskWasReceivedBefore() {
-    refused(TERM, new RaftMessage.Accepted(8, 9, null), "what is on disk was received before");
+    refused(TERM, new RaftMessage.Accepted(8, 9, null, 0), "what is on disk was received before");
   }
 
   @Test

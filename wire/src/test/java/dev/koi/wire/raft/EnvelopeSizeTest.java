@@ -104,7 +104,7 @@ class EnvelopeSizeTest {
   @Test
   void aHeartbeatAndItsAnswerAreSmall() {
     assertThat(EnvelopeCodec.encode(Samples.envelope(3, heartbeat()))).hasSizeLessThan(100);
-    RaftMessage answer = new RaftMessage.Accepted(5_000, 5_000, new RaftMessage.Ask(40, 1L << 50));
+    RaftMessage answer = new RaftMessage.Accepted(5_000, 5_000, new RaftMessage.Ask(40, 1L << 50), 0);
     assertThat(EnvelopeCodec.encode(Samples.envelope(3, answer))).hasSizeLessThan(100);
   }
 

@@ -49,8 +49,8 @@ final class Samples {
     said.put("voted-no", new RaftMessage.Voted(false, Duration.ZERO));
     said.put("append", new RaftMessage.Append(300, 5, entries(), 298, null));
     said.put("append-asks", new RaftMessage.Append(300, 5, List.of(), 300, ASK));
-    said.put("accepted", new RaftMessage.Accepted(304, 302, null));
-    said.put("accepted-answers", new RaftMessage.Accepted(304, 304, ASK));
+    said.put("accepted", new RaftMessage.Accepted(304, 302, null, 0));
+    said.put("accepted-answers", new RaftMessage.Accepted(304, 304, ASK, 0));
     said.put("rejected", new RaftMessage.Rejected(300, 250, 4, null));
     said.put("rejected-answers", new RaftMessage.Rejected(300, 0, 0, ASK));
     said.put("chunk", new RaftMessage.Chunk(head(), 100, bytes("of a state"), ASK));

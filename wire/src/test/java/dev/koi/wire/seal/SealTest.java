@@ -21,7 +21,7 @@ class SealTest {
   private static final byte[] TEXT = "a text".getBytes(StandardCharsets.UTF_8);
 
   private final KeyRing ring = KeyRing.of(List.of(secret(1)));
-  private final Sealer sealer = Sealer.ofNode(ring, CLUSTER, START);
+  private final Sealer sealer = Sealer.ofNode(ring, CLUSTER, START, Gcm.ofRuntime());
 
   @Test
   void whatIsSealedIsOpenedWithTheSenderAndACounterThatGrows() {
@@ -117,8 +117,8 @@ class SealTest {
     KeyRing before = KeyRing.of(List.of(secret(1)));
     KeyRing during = KeyRing.of(List.of(secret(2), secret(1)));
     KeyRing after = KeyRing.of(List.of(secret(2)));
-    byte[] old = Sealer.ofNode(before, CLUSTER, START).seal(TEXT);
-    byte[] fresh = Sealer.ofNode(during, CLUSTER, START).seal(TEXT);
+    byte[] old = Sealer.ofNode(before, CLUSTER, START, Gcm.ofRuntime()).seal(TEXT);
+    byte[] fresh = Sealer.ofNode(during, CLUSTER, START, Gcm.ofRuntime()).seal(TEXT);
     assertThat(opened(old, during)).isEqualTo(TEXT);
     assertThat(opened(fresh, during)).isEqualTo(TEXT);
     assertThat(opened(fresh, after)).isEqualTo(TEXT);
@@ -140,7 +140,7 @@ class SealTest {
 
   @Test
   void aPasswordIsAKeyOfItsCluster() {
-    byte[] datagram = Sealer.ofNode(KeyRing.ofPassword("devpass", 13), CLUSTER, START).seal(TEXT);
+    byte[] datagram = Sealer.ofNode(KeyRing.ofPassword("devpass", 13), CLUSTER, START, Gcm.ofRuntime()).seal(TEXT);
     assertThat(opened(datagram, KeyRing.ofPassword("devpass", 13))).isEqualTo(TEXT);
     assertThat(opened(datagram, KeyRing.ofPassword("devpass", 14))).isNull();
     assertThat(opened(datagram, KeyRing.ofPassword("devpasS", 13))).isNull();

@@ -82,9 +82,10 @@ class HandoverCodecTest {
                 lease,
                 List.of(promoted),
                 List.of("vip:192.0.2.1"),
-                new ReplicaSnapshot.Master(0)),
+                new ReplicaSnapshot.Master(0),
+                List.of()),
             new GroupSnapshot(
-                new GroupName("g"), folder, null, List.of(standby), List.of(), follows)),
+                new GroupName("g"), folder, null, List.of(standby), List.of(), follows, List.of())),
         List.of(new Session(102, "db follow")),
         laterFields);
   }

@@ -89,9 +89,9 @@ final class Samples {
 
   static SortedMap<String, Change> changes() {
     SortedMap<String, Change> all = new TreeMap<>();
-    all.put("granted", new Change.Granted(GROUP, SEVEN, HOLDER));
+    all.put("granted", new Change.Granted(GROUP, SEVEN, HOLDER, null));
     all.put("adopted", new Change.Adopted(GROUP, SEVEN, HOLDER));
-    all.put("released", new Change.Released(GROUP, SEVEN, RUN_A));
+    all.put("released", new Change.Released(GROUP, SEVEN, RUN_A, new Proof.Demoted(), 0));
     all.put(
         "released-booted",
         new Change.Released(GROUP, SEVEN, RUN_A, new Proof.Rebooted(), 1_800_000_000_000L));
@@ -110,9 +110,9 @@ final class Samples {
         "released-fenced",
         new Change.Released(GROUP, SEVEN, RUN_A, new Proof.Fenced(), 1_800_000_000_000L));
     Holder named = new Holder(RUN_A, Profile.NORMAL.lease(), null, new NodeName("a"));
-    all.put("granted-by-name", new Change.Granted(GROUP, SEVEN, named));
-    all.put("granted-on-machine", new Change.Granted(GROUP, SEVEN, ON_MACHINE));
-    all.put("lapsed", new Change.Lapsed(GROUP, SEVEN));
+    all.put("granted-by-name", new Change.Granted(GROUP, SEVEN, named, null));
+    all.put("granted-on-machine", new Change.Granted(GROUP, SEVEN, ON_MACHINE, null));
+    all.put("lapsed", new Change.Lapsed(GROUP, SEVEN, false));
     all.put("recalled-move", new Change.Recalled(GROUP, SEVEN, Recall.MOVE));
     all.put("recalled-manual", new Change.Recalled(GROUP, SEVEN, Recall.MANUAL));
     all.put("recalled-idle", new Change.Recalled(GROUP, SEVEN, Recall.IDLE));
@@ -178,7 +178,7 @@ final class Samples {
     all.put("level2-raised", new Change.LevelRaised(2));
     all.put("level2-declared", new Change.GroupDeclared(web, spec));
     all.put("level2-removed", new Change.GroupDeclared(new GroupName("old"), removed));
-    all.put("level2-granted", new Change.Granted(web, SEVEN, holder));
+    all.put("level2-granted", new Change.Granted(web, SEVEN, holder, null));
     all.put("level2-wished", new Change.GroupWished(web, A, new Wish(true, 2)));
     all.put("level2-undrained", new Change.Drained(A, false));
     all.put("level2-drained", new Change.Drained(A, true));
@@ -191,7 +191,7 @@ final class Samples {
 
   static SortedMap<String, Image> images() {
     SortedMap<String, Image> all = new TreeMap<>();
-    all.put("snapshot-empty", Image.empty());
+    all.put("snapshot-empty", new Image(new Store(), Agreed.EMPTY));
     all.put("snapshot", new Image(store(), agreed()));
     all.put("level2-snapshot", new Image(new Store(), Agreed.EMPTY.replay(changesOfLevel2().values())));
     all.put(
@@ -224,7 +224,7 @@ final class Samples {
 
   private static Agreed agreed() {
     return Agreed.EMPTY
-        .replay(new Change.Granted(GROUP, SEVEN, HOLDER))
+        .replay(new Change.Granted(GROUP, SEVEN, HOLDER, null))
         .replay(new Change.Recalled(GROUP, SEVEN, Recall.MOVE))
         .replay(new Change.Steered(new GroupName("db"), true, A))
         .replay(new Change.Wished(A, new Wish(true, 2)))
@@ -234,7 +234,7 @@ final class Samples {
   private static Agreed freed() {
     Proof proof = new Proof.Rebooted();
     return Agreed.EMPTY
-        .replay(new Change.Granted(GROUP, SEVEN, ON_MACHINE))
+        .replay(new Change.Granted(GROUP, SEVEN, ON_MACHINE, null))
         .replay(new Change.Released(GROUP, SEVEN, RUN_A, proof, 1_800_000_000_000L));
   }
 

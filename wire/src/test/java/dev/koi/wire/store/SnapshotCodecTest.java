@@ -65,7 +65,7 @@ class SnapshotCodecTest {
   /** The founding snapshot of Raft has no bytes. */
   @Test
   void noBytesAreTheStateBeforeTheFirstEntry() throws MalformedSnapshot {
-    assertThat(SnapshotCodec.encode(Image.empty())).isEqualTo(Bytes.NONE);
+    assertThat(SnapshotCodec.encode(new Image(new Store(), Agreed.EMPTY))).isEqualTo(Bytes.NONE);
     Image first = SnapshotCodec.decode(Bytes.NONE);
     assertThat(first.store().items()).isEmpty();
     assertThat(first.store().clients()).isEmpty();

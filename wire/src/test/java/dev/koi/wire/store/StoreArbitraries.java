@@ -79,7 +79,8 @@ final class StoreArbitraries {
   private static Arbitrary<Change> changes() {
     return Arbitraries.oneOf(
         List.of(
-            combine(GROUPS, EPOCHS, AgreedArbitraries.holders()).as(Change.Granted::new),
+            combine(GROUPS, EPOCHS, AgreedArbitraries.holders())
+                .as((group, epoch, holder) -> new Change.Granted(group, epoch, holder, null)),
             combine(GROUPS, EPOCHS, AgreedArbitraries.holders()).as(Change.Adopted::new),
             combine(
                     GROUPS,
@@ -90,7 +91,7 @@ final class StoreArbitraries {
                 .as(Change.Released::new),
             combine(GROUPS, EPOCHS, RUNS).as(Change.Unconfirmed::new),
             combine(GROUPS, EPOCHS, RUNS).as(Change.Fencing::new),
-            combine(GROUPS, EPOCHS).as(Change.Lapsed::new),
+            combine(GROUPS, EPOCHS).as((group, epoch) -> new Change.Lapsed(group, epoch, false)),
             combine(GROUPS, EPOCHS, Arbitraries.of(Recall.class)).as(Change.Recalled::new),
             combine(GROUPS, Arbitraries.of(true, false), NODES.injectNull(0.3))
                 .as(Change.Steered::new),

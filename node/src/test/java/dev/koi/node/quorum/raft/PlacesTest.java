@@ -3,6 +3,7 @@ package dev.koi.node.quorum.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.agreed.Agreed;
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.heard.Heard;
 import dev.koi.core.message.Card;
@@ -52,7 +53,7 @@ class PlacesTest {
   private static Heartbeat of(NodeId node) {
     Incarnation run = new Incarnation(node, new UUID(0, 1), 5);
     Card card =
-        new Card(run, B.name(), true, true, 0, "1", Duration.ZERO, null, HighWater.NONE);
+        new Card(run, B.name(), true, true, 0, "1", Duration.ZERO, null, HighWater.NONE, FeatureLevel.INITIAL);
     Seat seat = new Seat(B.drawn(), new UUID(0, 13), true);
     return new Heartbeat(
         card, new Claim.Listening(), Agreed.EMPTY, List.of(), Duration.ZERO, List.of(), 1, 0, seat);
