@@ -105,7 +105,11 @@ class ReadFaultsTest {
     assertThat(failed.message())
         .contains("`status`", "The daemon goes on")
         .doesNotContain("password");
-    assertThat(log).singleElement().asString().contains("injected", "StatusHandler.handle");
+    assertThat(log)
+        .filteredOn(line -> line.startsWith("the request `status`"))
+        .singleElement()
+        .asString()
+        .contains("injected", "StatusHandler.handle");
     cluster.write(20);
     cluster.pass(Duration.ofSeconds(3));
     assertThat(cluster.replicaSet().epoch()).isEqualTo(before);
@@ -139,6 +143,6 @@ class ReadFaultsTest {
     faulty = ".StatusHandler";
 
     assertThatThrownBy(() -> ask(Request.of(Command.STATUS)))
-        .hasMessageContaining("the request `status` failed");
+        .hasMessageContaining("because of a defect in koi");
   }
 }

@@ -1,6 +1,7 @@
 package dev.koi.node.admin;
 
 import dev.koi.core.time.Moment;
+import dev.koi.node.base.ReadFaults;
 import dev.koi.node.status.FailureList;
 import dev.koi.node.status.Reply;
 import dev.koi.node.status.StatusBuilder;
@@ -14,8 +15,10 @@ public final class StatusHandler implements RequestHandler {
 
   private final StatusBuilder status;
   private final FailureList failures;
+  private final ReadFaults faults;
 
-  public StatusHandler(StatusBuilder status, FailureList failures) {
+  public StatusHandler(StatusBuilder status, FailureList failures, ReadFaults faults) {
+    this.faults = faults;
     this.status = status;
     this.failures = failures;
   }
@@ -48,6 +51,6 @@ public final class StatusHandler implements RequestHandler {
 
   @Override
   public void step(Moment now) {
-    status.step(now);
+    faults.run("following the phases for status", () -> status.step(now), _ -> {});
   }
 }

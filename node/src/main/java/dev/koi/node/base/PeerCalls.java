@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks other nodes, or this one, and matches their answers. A call keeps its number when it is
- * repeated, so the receiver handles it once. Each call ends once, unless it is cancelled.
+ * repeated, so the receiver can tell a repetition. Each call ends once, unless it is cancelled.
  */
 public final class PeerCalls implements Component {
 

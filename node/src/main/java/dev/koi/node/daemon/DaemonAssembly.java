@@ -419,7 +419,7 @@ final class DaemonAssembly {
             definitions::log,
             services);
     problemEvents = new ProblemEvents(cluster, status, chronicle, diary, ports.clock(), readFaults);
-    components.register(new StatusHandler(status, new FailureList(cluster)));
+    components.register(new StatusHandler(status, new FailureList(cluster), readFaults));
     components.register(new LocalHandler(cluster, status, runner::leaseView, calls));
     components.register(
         new ExplainHandler(

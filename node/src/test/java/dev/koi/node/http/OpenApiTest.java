@@ -16,23 +16,8 @@ class OpenApiTest {
 
   private static final Path FILE = Path.of("src/main/resources/dev/koi/node/http/openapi.json");
 
-  /** These handle secrets or files of one machine, and stay on the local socket. */
-  private static final List<String> NOT_OVER_HTTP =
-      List.of(
-          "key plan",
-          "key update",
-          "backup read",
-          "backup list",
-          "impact",
-          "timer runs",
-          "tls report",
-          "tls order",
-          "logs",
-          "alert test",
-          "handover",
-          "handover status",
-          "definition change",
-          "definition node");
+  /** These stay on the local socket, as every step does. */
+  private static final List<String> NOT_OVER_HTTP = List.of("handover", "handover status");
 
   @Test
   void theFileMatchesTheRoutesAndTheirViews() throws IOException {
@@ -66,7 +51,11 @@ class OpenApiTest {
   @Test
   void everyCommandHasARouteOrAReasonNotTo() {
     List<Command> routed = CommandRoute.ALL.stream().map(CommandRoute::command).toList();
-    assertThat(Arrays.stream(Command.values()).filter(c -> !routed.contains(c)).map(Command::word))
+    assertThat(routed).noneMatch(Command::isStep);
+    assertThat(
+            Arrays.stream(Command.values())
+                .filter(c -> !routed.contains(c) && !c.isStep())
+                .map(Command::word))
         .containsExactlyInAnyOrderElementsOf(NOT_OVER_HTTP);
   }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 class StoredValueTest {
 
-  private static final Key KEY = new Key("/proofs");
+  private static final Key KEY = new Key("proofs");
 
   private final ReplicatedState state = new ReplicatedState();
   private final KeyValueStore replica =
@@ -37,7 +37,7 @@ class StoredValueTest {
     assertThat(value.get()).isNull();
     apply(new Command.Set(KEY, "{["));
     assertThat(value.get()).isNull();
-    assertThat(value.damage()).contains("/proofs cannot be read");
+    assertThat(value.damage()).contains("proofs cannot be read");
     apply(value.replacedBy(DrillProofs.NONE));
 
     assertThat(value.get()).isEqualTo(DrillProofs.NONE).isSameAs(value.get());
