@@ -161,7 +161,8 @@ final class Bench {
       Incarnation run = new Incarnation(new NodeId(settings.boot()), settings.boot(), 0);
       Card card =
           new Card(
-              run, settings.name(), true, true, 0, "puppet", Duration.ZERO, null, HighWater.NONE, FeatureLevel.INITIAL);
+              run, settings.name(), true, true, 0, "puppet", Duration.ZERO, null, HighWater.NONE,
+                  FeatureLevel.INITIAL);
       return new Inspection(card, new Claim.Listening(), Agreed.EMPTY, Heard.NOBODY, Map.of(), 0);
     }
   }

@@ -92,7 +92,8 @@ final class Careless implements Program {
     Incarnation run = new Incarnation(new NodeId(settings.boot()), settings.boot(), 0);
     Card card =
         new Card(
-            run, settings.name(), true, true, 0, "careless", Duration.ZERO, null, HighWater.NONE, FeatureLevel.INITIAL);
+            run, settings.name(), true, true, 0, "careless", Duration.ZERO, null, HighWater.NONE,
+                FeatureLevel.INITIAL);
     return new Inspection(card, new Claim.Listening(), Agreed.EMPTY, Heard.NOBODY, answered, 0);
   }
 }

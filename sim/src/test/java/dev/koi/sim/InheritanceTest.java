@@ -26,7 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 class InheritanceTest {
 
-  private static final Event.Found EMPTY = new Event.Found(GroupName.DEFAULT, List.of(), List.of(), List.of());
+  private static final Event.Found EMPTY = new Event.Found(GroupName.DEFAULT, List.of(), List.of(),
+      List.of());
 
   /** What has its effect is what {@code start} has begun. */
   private static final Shape.Service DATABASE =

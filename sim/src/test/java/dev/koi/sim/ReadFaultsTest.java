@@ -17,6 +17,7 @@ import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -77,13 +78,18 @@ class ReadFaultsTest {
             port.getClassLoader(),
             new Class<?>[] {port},
             (_, method, arguments) -> {
-              if (!faulty.isEmpty()
-                  && StackWalker.getInstance()
-                      .walk(frames -> frames.anyMatch(f -> f.getClassName().endsWith(faulty)))) {
+              if (!faulty.isEmpty() && StackWalker.getInstance().walk(this::isCalledByTheFaulty)) {
                 throw new IllegalStateException("the password is injected");
               }
               return method.invoke(real, arguments);
             }));
+  }
+
+  private boolean isCalledByTheFaulty(Stream<StackWalker.StackFrame> frames) {
+    return frames
+        .map(StackWalker.StackFrame::getClassName)
+        .takeWhile(name -> !name.endsWith(".ReadFaults"))
+        .anyMatch(name -> name.endsWith(faulty));
   }
 
   private Response ask(Request request) {

@@ -99,7 +99,8 @@ class StrayElectorTest {
     Configuration c = s.configuration();
     Configuration.Cluster cluster =
         new Configuration.Cluster(
-            c.cluster().id(), 0, c.cluster().password(), null, List.of(), List.of(), 50, null, Tiebreak.NONE, null);
+            c.cluster().id(), 0, c.cluster().password(), null, List.of(), List.of(), 50, null, Tiebreak.NONE,
+                null);
     return new Settings(
         new Configuration(c.node(), cluster, c.service(), c.time(), null),
         s.name(), s.keys(), s.transport(), s.boot(), s.machine(), s.version());

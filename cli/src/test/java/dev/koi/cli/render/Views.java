@@ -52,7 +52,8 @@ public final class Views {
                 null,
                 false,
                 Instant.parse("2026-11-20T08:54:00Z"),
-                List.of(new Candidate("db-1", true, "Standby"), new Candidate("db-3", true, "Standby")), null, 0, 0, null, "db-2")),
+                List.of(new Candidate("db-1", true, "Standby"), new Candidate("db-3", true, "Standby")),
+                    null, 0, 0, null, "db-2")),
         List.of(
             node(0, NodeState.SLAVE, 0L, service("ping", ServiceState.STARTED, null)),
             node(1, NodeState.MASTER, 42L, service("ping", ServiceState.PROMOTED, "status")),
@@ -115,8 +116,10 @@ public final class Views {
                     .withSince(NOW.minusSeconds(61)),
             Problem.of(ProblemKind.UNCLASSIFIED_PROBLEM, "node.guard is off", "db-3", null)),
         List.of(
-            new Group("default", "db-2", 8L, Phase.PROMOTED, null, true, NOW.minusMillis(400), List.of(), null, 0, 0, null, "db-2"),
-            new Group("reports", null, null, Phase.VACANT, null, false, days, List.of(), null, 0, 0, null, null)),
+            new Group("default", "db-2", 8L, Phase.PROMOTED, null, true, NOW.minusMillis(400), List.of(),
+                null, 0, 0, null, "db-2"),
+            new Group("reports", null, null, Phase.VACANT, null, false, days, List.of(), null, 0, 0, null,
+                null)),
         List.of(
             node(0, NodeState.FAILED, 0L, service("ping", ServiceState.STOPPED, null), web),
             node(1, NodeState.MASTER, 4_200L, service("ping", ServiceState.PROMOTED, null)),
@@ -143,12 +146,14 @@ public final class Views {
       String id = IDS[0].substring(0, 35) + i;
       NodeState state = i == 3 ? NodeState.FAILED : NodeState.SLAVE;
       nodes.add(new Node(stem.substring(0, 62) + i, id, true, true, state,
-          "10.0.0." + i + ":42012", 150_000L + i, 93_600L, "0.1.0", services, List.of(), List.of(), false, null, null, false));
+          "10.0.0." + i + ":42012", 150_000L + i, 93_600L, "0.1.0", services, List.of(), List.of(), false,
+              null, null, false));
     }
     String first = nodes.getFirst().name();
     Group group =
         new Group(
-            "default", first, 7L, Phase.PROMOTED, null, false, NOW.minusSeconds(61), List.of(), null, 0, 0, null, first);
+            "default", first, 7L, Phase.PROMOTED, null, false, NOW.minusSeconds(61), List.of(), null, 0, 0,
+                null, first);
     Problem problem = Problem.of(
         ProblemKind.UNCLASSIFIED_PROBLEM,
         "service-with-a-long-name-1 failed: status ended with exit code 1, and"

@@ -4,9 +4,7 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.message.Claim;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
-import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Fitness;
-import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.List;
@@ -49,14 +47,6 @@ public record Impasse(@Nullable Moment since, @Nullable Moment left, @Nullable M
    * After a decision.
    *
    * @param mayLead whether an elector could lead in this one's place
-   */
-  public Step step(Situation at, Decision decision, Predicate<Peer> mayLead) {
-    return step(at, lacksCandidate(decision), mayLead);
-  }
-
-  /**
-   * The same.
-   *
    * @param group one that lacks a candidate; null if none does
    */
   public Step step(Situation at, @Nullable GroupName group, Predicate<Peer> mayLead) {
@@ -74,15 +64,6 @@ public record Impasse(@Nullable Moment since, @Nullable Moment left, @Nullable M
     return at.heard().peers().size() > MANY_NODES && at.now().since(ahead).compareTo(PATIENCE) < 0
         ? new Step(new Impasse(begun, left, ahead), null)
         : new Step(new Impasse(null, at.now(), null), better);
-  }
-
-  private static @Nullable GroupName lacksCandidate(Decision decision) {
-    for (ElectorReason reason : decision.reasons()) {
-      if (reason instanceof ElectorReason.Waiting w && w.obstacle() instanceof Obstacle.NoCandidate) {
-        return w.group();
-      }
-    }
-    return null;
   }
 
   private static @Nullable Peer whoCan(Situation at, GroupName group, Predicate<Peer> mayLead) {

@@ -327,7 +327,7 @@ public enum ProblemKind {
       "Check the CPU load on that machine and on its hypervisor."),
   INTERNAL_ERROR(
       NOTICE,
-      "A defect in koi has failed a request that only reads, and the daemon goes on. It is a"
+      "A defect in koi has failed a request that only reads, or background work. It is a"
           + " warning while it keeps the node from finding its own problems.",
       "Report it, with the stack trace in the log there."),
   GUARDS_LIMITED(

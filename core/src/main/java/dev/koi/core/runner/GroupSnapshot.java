@@ -7,7 +7,6 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.time.Moment;
-import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -49,11 +48,6 @@ public record GroupSnapshot(
     public RunnerLease resume(Moment now) {
       return new RunnerLease(
           epoch, timing, now, answered, now, new TreeMap<>(), null, false, arming);
-    }
-
-    /** The time until Lsoft; negative after it. */
-    public Duration remaining(Moment now) {
-      return timing.soft().minus(now.heldSince(answered));
     }
   }
 

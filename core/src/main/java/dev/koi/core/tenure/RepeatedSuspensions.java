@@ -46,18 +46,18 @@ public final class RepeatedSuspensions {
       return null;
     }
     String text =
-        "it was suspended five times within a minute as master of %s, so it is chosen last for ten"
-            + " minutes";
+        "it was suspended five times within a minute as master of %s, so it is chosen last for ten minutes"
+            .formatted(group);
     String next =
         ago.compareTo(PERIOD) >= 0
             ? "`koi doctor` shows whether it still loses packets or stands still"
             : "check the network and its load with `koi doctor`. koi moves the group unless the"
-                  + " other nodes were disturbed too; `koi move "
+                + " other nodes were disturbed too; `koi move "
                 + group
                 + " NODE` does so anyway";
     return ServiceProblem.of(
         ProblemKind.MASTER_UNSTEADY
-            .of(text.formatted(group), next)
+            .of(text, next)
             .inGroup(group)
             .askingForMove(inThisEpoch && ago.compareTo(ASKS_FOR) < 0)
             .noticeUnless(ago.compareTo(PERIOD) < 0));

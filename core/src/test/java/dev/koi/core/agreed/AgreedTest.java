@@ -55,7 +55,8 @@ class AgreedTest {
     assertThat(vacant.group(DB).holder()).isNull();
     assertThat(vacant.group(DB).epoch()).isEqualTo(epoch(5));
     String notHolder = "released by another than the holder";
-    refused(HELD_5, new Change.Released(DB, epoch(4), run("a"), new Proof.Demoted(), 0), "released another epoch");
+    refused(HELD_5, new Change.Released(DB, epoch(4), run("a"), new Proof.Demoted(), 0),
+        "released another epoch");
     refused(HELD_5, new Change.Released(DB, epoch(5), run("b"), new Proof.Demoted(), 0), notHolder);
     refused(HELD_5, new Change.Released(DB, epoch(5), run("a", 2), new Proof.Demoted(), 0), notHolder);
     refused(vacant, new Change.Released(DB, epoch(5), run("a"), new Proof.Demoted(), 0), notHolder);

@@ -7,6 +7,8 @@ import dev.koi.core.collect.PersistentMap;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.lease.GroupClass;
 import dev.koi.core.name.Cast;
+import dev.koi.core.name.GroupName;
+import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.ElectorReason.Waiting;
 import java.time.Duration;
@@ -17,8 +19,10 @@ import org.junit.jupiter.api.Test;
 class ImpasseTest {
 
   private static final Decision NOBODY =
-      new Decision(List.of(), List.of(new Waiting(DEFAULT, new Obstacle.NoCandidate())), PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
-  private static final Decision SOMEBODY = new Decision(List.of(), List.of(), PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
+      new Decision(List.of(), List.of(new Waiting(DEFAULT, new Obstacle.NoCandidate())),
+          PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
+  private static final Decision SOMEBODY = new Decision(List.of(), List.of(), PersistentMap.empty(),
+      PersistentMap.empty(), PersistentMap.empty(), PersistentMap.empty());
   private static final Duration AT_ONCE = Duration.ZERO;
   private static final Duration TWO_SECONDS = Duration.ofSeconds(2);
   private static final Duration BREATH = Duration.ofMillis(1);
@@ -128,9 +132,18 @@ class ImpasseTest {
 
   /** Who leads in this one's place after a while, null: nobody does. */
   private @Nullable String leader(Duration more, Decision decision) {
-    Impasse.Step step = impasse.step(chamber.after(more), decision, _ -> mayLead);
+    Impasse.Step step = impasse.step(chamber.after(more), lacksCandidate(decision), _ -> mayLead);
     impasse = step.next();
     Peer leader = step.leader();
     return leader == null ? null : Cast.letter(leader.id());
+  }
+
+  private static GroupName lacksCandidate(Decision decision) {
+    for (ElectorReason reason : decision.reasons()) {
+      if (reason instanceof ElectorReason.Waiting w && w.obstacle() instanceof Obstacle.NoCandidate) {
+        return w.group();
+      }
+    }
+    return null;
   }
 }

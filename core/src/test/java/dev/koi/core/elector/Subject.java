@@ -166,7 +166,8 @@ final class Subject {
       return new Report(pulse, List.of(), guards);
     }
     Held holds =
-        held == null ? null : new Held(held, FAST, idle ? Held.Phase.GRANTED : Held.Phase.PROMOTED, Held.Continuity.STEADY);
+        held == null ? null : new Held(held, FAST, idle ? Held.Phase.GRANTED : Held.Phase.PROMOTED,
+            Held.Continuity.STEADY);
     NodeState state = held != null ? NodeState.MASTER : ready ? NodeState.SLAVE : NodeState.LIVE;
     Duration ago = failed == null ? null : now.since(failed);
     return new Report(

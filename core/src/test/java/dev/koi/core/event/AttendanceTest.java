@@ -50,7 +50,8 @@ class AttendanceTest {
   private static Heartbeat heartbeat(Duration uptime) {
     Card card =
         new Card(
-            Cast.run("b"), new NodeName("b"), true, true, 0, "1", uptime, null, HighWater.NONE, FeatureLevel.INITIAL);
+            Cast.run("b"), new NodeName("b"), true, true, 0, "1", uptime, null, HighWater.NONE,
+                FeatureLevel.INITIAL);
     return new Heartbeat(
         card, new Claim.Following(Cast.node("a")), null, List.of(), Duration.ZERO, List.of(), 1, 0, null);
   }

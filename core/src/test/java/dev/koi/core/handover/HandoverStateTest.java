@@ -77,7 +77,6 @@ class HandoverStateTest {
     Moment soft = ANSWERED.plus(Specs.LEASE.soft());
     Moment resumed = soft.minus(Duration.ofMillis(1));
     RunnerLease lease = HELD.resume(resumed);
-    assertThat(HELD.remaining(resumed)).hasMillis(1);
     assertThat(lease.stage(resumed)).isEqualTo(RunnerLease.Stage.LIVE);
     assertThat(lease.stage(soft)).isEqualTo(RunnerLease.Stage.LAPSED);
   }

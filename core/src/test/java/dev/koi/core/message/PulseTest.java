@@ -46,7 +46,8 @@ class PulseTest {
     Pulse fit = later.since(base);
     Pulse less =
         new Pulse(
-            fit.start(), fit.base(), fit.pulse(), fit.echo(), fit.mute(), fit.uptime(), List.of(), Duration.ZERO, Duration.ZERO, List.of());
+            fit.start(), fit.base(), fit.pulse(), fit.echo(), fit.mute(), fit.uptime(), List.of(),
+                Duration.ZERO, Duration.ZERO, List.of());
     assertThat(base.repeatedBy(less)).isNull();
   }
 
@@ -74,7 +75,8 @@ class PulseTest {
   private static Heartbeat heartbeat(Incarnation run, long pulse, Duration age, Duration mute) {
     Card card =
         new Card(
-            run, new NodeName("b"), true, true, 0, "1", millis(1000 * pulse), null, HighWater.NONE, FeatureLevel.INITIAL);
+            run, new NodeName("b"), true, true, 0, "1", millis(1000 * pulse), null, HighWater.NONE,
+                FeatureLevel.INITIAL);
     Promise promise =
         new Promise(Cast.DB, Cast.epoch(3), Cast.run("c"), Profile.FAST.lease(), false, age, false);
     return new Heartbeat(

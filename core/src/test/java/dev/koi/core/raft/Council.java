@@ -15,11 +15,13 @@ final class Council {
   static final UUID CLUSTER = new UUID(0, 13);
 
   static final RaftSettings.Pace FAST =
-      new RaftSettings.Pace(Duration.ofMillis(40), Duration.ofMillis(180), Duration.ofMillis(300), Duration.ZERO);
+      new RaftSettings.Pace(Duration.ofMillis(40), Duration.ofMillis(180), Duration.ofMillis(300),
+          Duration.ZERO);
 
   /** For chaos: the more elections a second, the more goes wrong. */
   static final RaftSettings.Pace QUICK =
-      new RaftSettings.Pace(Duration.ofMillis(15), Duration.ofMillis(60), Duration.ofMillis(90), Duration.ZERO);
+      new RaftSettings.Pace(Duration.ofMillis(15), Duration.ofMillis(60), Duration.ofMillis(90),
+          Duration.ZERO);
 
   static final RaftSettings.Limits SMALL = new RaftSettings.Limits(200, 4, 3, 400, 800);
 

@@ -27,6 +27,7 @@ class RaftSettingsTest {
   }
 
   private static Pace pace(long heartbeat, long shortest, long longest) {
-    return new Pace(Duration.ofMillis(heartbeat), Duration.ofMillis(shortest), Duration.ofMillis(longest), Duration.ZERO);
+    return new Pace(Duration.ofMillis(heartbeat), Duration.ofMillis(shortest), Duration.ofMillis(longest),
+        Duration.ZERO);
   }
 }

@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -107,13 +108,18 @@ public final class ExplainHandler implements RequestHandler {
 
   /** Returns whether it has replied. */
   private boolean answer(Waiting one, Moment now) {
-    List<Impact> impacts = survey.ask(one.scope(), one.since(), one.until(), now);
-    if (impacts != null) {
-      Situation at = cluster.situation(now);
-      Reply reply = one.reply();
-      reply.attempt(() -> tell(reply, at == null ? null : simulate(one.request(), at, impacts)));
-    }
-    return impacts != null;
+    AtomicBoolean waits = new AtomicBoolean();
+    one.reply()
+        .attempt(
+            () -> {
+              List<Impact> impacts = survey.ask(one.scope(), one.since(), one.until(), now);
+              Situation at = impacts == null ? null : cluster.situation(now);
+              waits.set(impacts == null);
+              if (impacts != null) {
+                tell(one.reply(), at == null ? null : simulate(one.request(), at, impacts));
+              }
+            });
+    return !waits.get();
   }
 
   private static void tell(Reply reply, @Nullable Response response) {

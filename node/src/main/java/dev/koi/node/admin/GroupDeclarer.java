@@ -190,10 +190,10 @@ public final class GroupDeclarer {
       RunnerNames.find(
           cluster,
           calls,
-          diary,
           declaration.deadline,
           now,
-          all -> readPackages(declaration, groups, all));
+          all -> readPackages(declaration, groups, all),
+          why -> declaration.end(Refusal.FAILED, List.of(why)));
     }
     return declaration;
   }

@@ -6,7 +6,6 @@ import dev.koi.core.time.Moment;
 import dev.koi.node.base.PeerAnswer;
 import dev.koi.node.base.PeerCalls;
 import dev.koi.node.base.PeerRequest;
-import dev.koi.node.events.Diary;
 import dev.koi.node.status.ClusterView;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.LocalView;
@@ -37,14 +36,16 @@ final class RunnerNames {
 
   private RunnerNames() {}
 
-  /** Calls {@code then} at once or when the leader has answered, and not at all if it does not. */
+  /**
+   * Calls {@code then} at once or when the leader has answered, and {@code failed} after a refusal.
+   */
   static void find(
       ClusterView cluster,
       PeerCalls calls,
-      Diary diary,
       Moment deadline,
       Moment now,
-      Consumer<Set<NodeName>> then) {
+      Consumer<Set<NodeName>> then,
+      Consumer<String> failed) {
     if (!cluster.hearsElectorsOnly() && !cluster.mayMissRunners()) {
       then.accept(withHeard(cluster, List.of()));
       return;
@@ -59,7 +60,7 @@ final class RunnerNames {
           if (answer.value() != null) {
             then.accept(withHeard(cluster, answer.value()));
           } else if (answer.outcome() != PeerAnswer.Outcome.TIMED_OUT) {
-            diary.warn("Cannot read the leader's list of nodes: " + answer.why());
+            failed.accept("Cannot read the leader's list of nodes: " + answer.why());
           }
         });
   }

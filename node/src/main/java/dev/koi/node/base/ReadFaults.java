@@ -7,12 +7,12 @@ import dev.koi.node.port.Clock;
 import dev.koi.node.port.Journal;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Catches the unexpected exceptions of code that only reads, which leave the daemon's state intact.
@@ -41,7 +41,7 @@ public final class ReadFaults implements Component {
   public <T> T attempt(String what, Supplier<T> work, Function<String, T> otherwise) {
     try {
       return work.get();
-    } catch (RuntimeException | AssertionError | StackOverflowError e) {
+    } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
       return otherwise.apply(report(what, e));
     }
   }
@@ -49,7 +49,15 @@ public final class ReadFaults implements Component {
   /** Logs a fault and raises its notice. Returns a sentence about it. */
   String report(String what, Throwable fault) {
     // Every reader sees this sentence, and the exception's message may quote a secret.
-    String text = what + " failed because of a defect in koi (" + fault.getClass().getName() + ")";
+    String place =
+        Stream.of(fault.getStackTrace())
+            .map(String::valueOf)
+            .filter(frame -> frame.contains("dev.koi."))
+            .findFirst()
+            .orElse("no known place");
+    String text =
+        "%s failed because of a defect in koi (%s at %s)"
+            .formatted(what, fault.getClass().getName(), place);
     if (logged.putIfAbsent(text, clock.now()) == null) {
       journal.fault(text, fault);
     }
@@ -58,12 +66,11 @@ public final class ReadFaults implements Component {
 
   /** The same for work without a result. */
   public void run(String what, Runnable work, Consumer<String> otherwise) {
-    Supplier<Optional<String>> nothing =
-        () -> {
-          work.run();
-          return Optional.empty();
-        };
-    attempt(what, nothing, Optional::of).ifPresent(otherwise);
+    try {
+      work.run();
+    } catch (RuntimeException | AssertionError | LinkageError | StackOverflowError e) {
+      otherwise.accept(report(what, e));
+    }
   }
 
   @Override

@@ -115,10 +115,10 @@ public final class RealGuards implements Guards, AutoCloseable {
    * Waits until the guards of the run before are through, then begins two, and waits until they work.
    *
    * @param log for people: what of the run before could not be read
-   * @throws IOException if none can be begun
-   * @param held the epochs that the run before held at its end, by the node's state. They keep the watchdog device
+   * @param held the epochs that it held at its end, by the node's state. They keep the watchdog device
    *     unfed even if the run folder was emptied meanwhile (SAFETY G5)
    * @param record leads to the processes of that run in the same case
+   * @throws IOException if none can be begun
    */
   public static RealGuards begin(
       Settings settings,

@@ -9,6 +9,7 @@ import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.ImpactCall;
+import dev.koi.node.port.Job;
 import dev.koi.services.NestedMounts;
 import dev.koi.services.TemplateStamp;
 import dev.koi.services.UnitQueries;
@@ -32,7 +33,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Answers an {@link ImpactCall} with the services' scripts and what koi knows of their types. */
-record ServiceImpacts(ImpactCall call, @Nullable Path guard, ExecutorService threads) {
+record ServiceImpacts(
+    ImpactCall call, @Nullable Path guard, ExecutorService threads, Consumer<Throwable> faults) {
 
   private static final int MAX_OF_SERVICE = 10;
   private static final int MAX_OF_GROUP = 30;
@@ -58,10 +60,6 @@ record ServiceImpacts(ImpactCall call, @Nullable Path guard, ExecutorService thr
         .toList();
   }
 
-  List<Impact> failed(String why) {
-    return List.of(Impact.of(call.question(), null, Impact.Kind.UNANSWERED, why));
-  }
-
   private List<Impact> ask(ProbeCall.Service service) {
     List<Impact> impacts = new ArrayList<>();
     try {
@@ -77,6 +75,9 @@ record ServiceImpacts(ImpactCall call, @Nullable Path guard, ExecutorService thr
       }
     } catch (IOException e) {
       impacts.add(impact(service, Impact.Kind.UNANSWERED, Words.of(e)));
+    } catch (RuntimeException e) { // the other services still answer
+      faults.accept(e);
+      impacts.add(impact(service, Impact.Kind.UNANSWERED, Job.words(e)));
     }
     return impacts;
   }

@@ -30,6 +30,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -84,8 +85,10 @@ public final class ServiceProber implements Prober, AutoCloseable {
 
   @Override
   public void assess(Job<List<Impact>> job, ImpactCall call) {
-    ServiceImpacts impacts = new ServiceImpacts(call, guard, threads);
-    threads.execute(() -> inbox.accept(job.run(impacts::ask, impacts::failed)));
+    AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
+    ServiceImpacts impacts = new ServiceImpacts(call, guard, threads, fault::set);
+    threads.execute(
+        () -> inbox.accept(new Event.JobEnded(job.ticket(), impacts.ask(), fault.get())));
   }
 
   @Override

@@ -24,9 +24,13 @@ public record Job<R>(long ticket) {
   public Event.JobEnded run(Callable<R> work, Function<String, R> failure) {
     try {
       return ended(work.call());
-    } catch (Exception | AssertionError | StackOverflowError e) {
-      String text = "internal error, please report it: " + e.getClass().getName();
-      return new Event.JobEnded(ticket, Objects.requireNonNull(failure.apply(text)), e);
+    } catch (Exception | AssertionError | LinkageError | StackOverflowError e) {
+      return new Event.JobEnded(ticket, Objects.requireNonNull(failure.apply(words(e))), e);
     }
+  }
+
+  /** The exception's message is left to the log, since it may quote a secret. */
+  public static String words(Throwable fault) {
+    return "internal error, please report it: " + fault.getClass().getName();
   }
 }

@@ -98,10 +98,11 @@ final class RealExaminer implements Examiner {
       NodeName node,
       LogQuery query,
       List<ServiceSpec> services) {
-    ServiceLogs logs = new ServiceLogs(node.text(), query);
+
     run(
         job,
-        () -> logs.read(services, Logging.fileOf(configuration, node)),
+        () ->
+            new ServiceLogs(node.text(), query).read(services, Logging.fileOf(configuration, node)),
         why -> Response.refused(Refusal.FAILED, "reading failed: " + why));
   }
 

@@ -32,6 +32,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Consumer;
@@ -127,7 +128,8 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   @Override
   public void save(KeyFile expected, KeyFile next, Job<Optional<String>> job) {
     Path file = Path.of(Objects.requireNonNull(current.configuration().cluster().keyfile()));
-    thread.execute(() -> inbox.accept(job.ended(Optional.ofNullable(replace(file, expected, next)))));
+    thread.execute(() -> inbox.accept(
+        job.run(() -> Optional.ofNullable(replace(file, expected, next)), Optional::of)));
   }
 
   /** Why the file was not replaced; null if it was. Nodes on one machine may share it. */
@@ -183,19 +185,19 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   @Override
   public void savePeers(PeersFile peers, Job<Optional<String>> job) {
     Path file = PeersFile.of(reader.files().getLast());
-    thread.execute(
+    Callable<Optional<String>> save =
         () -> {
-          String failure = null;
           try {
             if (!Files.exists(file) || !Files.readString(file).equals(peers.text())) {
               DurableFiles.write(file, peers.text(), DurableFiles.PUBLIC);
             }
             savedPeers = peers;
+            return Optional.empty();
           } catch (IOException e) {
-            failure = "Cannot write " + file + ": " + Words.of(e);
+            return Optional.of("Cannot write " + file + ": " + Words.of(e));
           }
-          inbox.accept(job.ended(Optional.ofNullable(failure)));
-        });
+        };
+    thread.execute(() -> inbox.accept(job.run(save, Optional::of)));
   }
 
   /** What the files say now, or why a reload refuses them. It blocks. */

@@ -2,7 +2,7 @@ package dev.koi.node.status;
 
 import dev.koi.wire.api.Response;
 
-/** Who waits for what becomes of a request to the store; told once. */
+/** Who waits for what becomes of a request; told once. */
 public interface Reply {
 
   void with(Response response);

@@ -61,7 +61,8 @@ final class Table {
     return new RaftSettings(
         CLUSTER,
         member(name),
-        new RaftSettings.Pace(Duration.ofMillis(40), Duration.ofMillis(180), Duration.ofMillis(300), Duration.ZERO),
+        new RaftSettings.Pace(Duration.ofMillis(40), Duration.ofMillis(180), Duration.ofMillis(300),
+            Duration.ZERO),
         new RaftSettings.Limits(MESSAGE_BYTES, 4, 3, TRAIL_BYTES, TRAIL_BYTES));
   }
 

@@ -47,7 +47,8 @@ class CgroupTreesTest {
             new RealGuards.Settings(
                 GuardBinary.PATH, runDir, node, Bench.OWN, Map.of(), LastMeans.NONE));
     scripts =
-        new RealScripts(new RealScripts.Home(GuardBinary.PATH, runDir), bench.guards.seats(), null, bench.inbox, (_, line) -> lines.add(line));
+        new RealScripts(new RealScripts.Home(GuardBinary.PATH, runDir), bench.guards.seats(), null,
+            bench.inbox, (_, line) -> lines.add(line));
   }
 
   @AfterEach

@@ -49,7 +49,8 @@ class LastMeansTest {
       assertThat(safeguards(bench, bench.guards)).isEqualTo(new Safeguards(false, SECONDS, false));
       bench.guards.close();
       assertThat(isFed(file)).isTrue();
-      try (RealGuards next = RealGuards.begin(Bench.settings(runDir), new TreeMap<>(), null, bench.inbox, bench.log::add)) {
+      try (RealGuards next = RealGuards.begin(Bench.settings(runDir), new TreeMap<>(), null, bench.inbox,
+          bench.log::add)) {
         assertThat(bench.log).singleElement().asString().contains("watchdog device of the previous run");
         Bench.eventually("it is fed", () -> safeguards(bench, next).device() != null);
         assertThat(isFed(file)).isTrue();

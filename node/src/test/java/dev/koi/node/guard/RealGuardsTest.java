@@ -268,7 +268,8 @@ class RealGuardsTest {
     bench.guards.close();
     List<ProcessHandle> before = Bench.named(runDir);
     assertThat(before).hasSize(2);
-    try (RealGuards next = RealGuards.begin(Bench.settings(runDir), new TreeMap<>(), null, bench.inbox, bench.log::add)) {
+    try (RealGuards next = RealGuards.begin(Bench.settings(runDir), new TreeMap<>(), null, bench.inbox,
+        bench.log::add)) {
       assertThat(next.earlier())
           .containsExactly(new Earlier(GROUP, FIRST, FIRST, true, GuardPhase.CONFIRMED));
       assertThat(before).noneMatch(ProcessHandle::isAlive);

@@ -43,7 +43,8 @@ class StrayGuardsTest {
   @Test
   void guardsWhoseCellsAreOfAnotherVersionAreEndedAndSoIsAllThatTheirRunLeft() throws Exception {
     RealScripts scripts =
-        new RealScripts(new RealScripts.Home(GuardBinary.PATH, runDir), bench.guards.seats(), null, bench.inbox, (_, line) -> lines.add(line));
+        new RealScripts(new RealScripts.Home(GuardBinary.PATH, runDir), bench.guards.seats(), null,
+            bench.inbox, (_, line) -> lines.add(line));
     Place promoted = new Place(Bench.GROUP, Tree.PROMOTED, Bench.FIRST);
     List<String> runsAway = List.of("/bin/sh", "-c", "setsid sleep 1000 & echo $!");
     scripts.launch(new Launch(1, runsAway, "/", Map.of(), "", promoted));
@@ -75,7 +76,8 @@ class StrayGuardsTest {
   private void endedByTheNext(String why) throws Exception {
     List<ProcessHandle> before = CommandLine.find(CommandLine.GUARD, runDir);
     assertThat(before).hasSize(2);
-    try (RealGuards next = RealGuards.begin(Bench.settings(runDir), new TreeMap<>(), null, bench.inbox, bench.log::add)) {
+    try (RealGuards next = RealGuards.begin(Bench.settings(runDir), new TreeMap<>(), null, bench.inbox,
+        bench.log::add)) {
       assertThat(before).allMatch(guard -> CommandLine.of(guard, runDir).isEmpty());
       assertThat(next.earlier()).isEmpty();
       next.arm(bench.handover(Bench.SECOND, bench.clock.now()));

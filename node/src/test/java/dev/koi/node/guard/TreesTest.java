@@ -45,7 +45,8 @@ class TreesTest {
   TreesTest(@TempDir Path runDir) throws IOException, InterruptedException {
     bench = new Bench(runDir);
     scripts =
-        new RealScripts(new RealScripts.Home(GuardBinary.PATH, runDir), bench.guards.seats(), null, bench.inbox, (_, line) -> lines.add(line));
+        new RealScripts(new RealScripts.Home(GuardBinary.PATH, runDir), bench.guards.seats(), null,
+            bench.inbox, (_, line) -> lines.add(line));
   }
 
   @AfterEach

@@ -71,7 +71,8 @@ class MulticastTest {
         assertThatThrownBy(() -> open(port, port, true, new Inbox()))
             .isInstanceOf(IOException.class)
             .hasMessageContaining("UDP port " + port + " is in use");
-        assertThatThrownBy(() -> UdpDatagrams.open(new UdpDatagrams.Settings(port, false, List.of(), true), inboxB))
+        assertThatThrownBy(() -> UdpDatagrams.open(new UdpDatagrams.Settings(port, false, List.of(), true),
+            inboxB))
             .isInstanceOf(IOException.class);
         assertThat(other.port()).isNotEqualTo(first.port());
       }

@@ -29,7 +29,8 @@ class RealScriptsTest extends ScriptsContractTest {
 
   RealScriptsTest(@TempDir Path runDir) throws IOException {
     scripts =
-        new RealScripts(new RealScripts.Home(GuardBinary.PATH, runDir), null, null, inbox, (label, line) -> lines.add(label + ": " + line));
+        new RealScripts(new RealScripts.Home(GuardBinary.PATH, runDir), null, null, inbox, (label, line) ->
+            lines.add(label + ": " + line));
   }
 
   @Override
@@ -161,7 +162,8 @@ class RealScriptsTest extends ScriptsContractTest {
     scripts.close();
     Path binary = Files.createSymbolicLink(folder.resolve("koi-guard"), GuardBinary.PATH);
     scripts =
-        new RealScripts(new RealScripts.Home(binary, folder), null, null, inbox, (label, line) -> lines.add(label + ": " + line));
+        new RealScripts(new RealScripts.Home(binary, folder), null, null, inbox, (label, line) ->
+            lines.add(label + ": " + line));
     launchShell(1, "echo ready; exec sleep 1000");
     awaitReady();
     Files.delete(binary);

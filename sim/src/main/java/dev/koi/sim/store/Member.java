@@ -34,7 +34,8 @@ final class Member implements World {
   static final UUID CLUSTER = new UUID(0, 13);
 
   private static final RaftSettings.Pace PACE =
-      new RaftSettings.Pace(Duration.ofMillis(40), Duration.ofMillis(180), Duration.ofMillis(300), Duration.ZERO);
+      new RaftSettings.Pace(Duration.ofMillis(40), Duration.ofMillis(180), Duration.ofMillis(300),
+          Duration.ZERO);
 
   /** More than the longest election time-out, by what clocks and their alarms may differ. */
   private static final long DEAF_NANOS = 400_000_000L;

@@ -218,6 +218,11 @@ public final class ApiJson {
     return toJson(JSON.type(DefinitionView.class), view);
   }
 
+  /** What {@code koi apply -o json} prints. */
+  public static String write(ChangeView view) {
+    return toJson(JSON.type(ChangeView.class), view);
+  }
+
   /** What {@code koi why -o json} prints. */
   public static String write(WhyView view) {
     return toJson(JSON.type(WhyView.class), view);

@@ -283,7 +283,8 @@ final class Samples {
 
   private static Message pulse() {
     List<Duration> ages = List.of(Duration.ofMillis(80), Duration.ZERO);
-    return new Message.Pulse(0x5a5aL, 1000, 1003, 999, Duration.ofMillis(600), Duration.ofHours(1), ages, Duration.ZERO, Duration.ZERO, List.of());
+    return new Message.Pulse(0x5a5aL, 1000, 1003, 999, Duration.ofMillis(600), Duration.ofHours(1), ages,
+        Duration.ZERO, Duration.ZERO, List.of());
   }
 
   private static Agreed agreed() {

@@ -31,7 +31,8 @@ class ConversationTest {
 
   private static final int MESSAGE_BYTES = 500;
   private static final RaftSettings.Pace PACE =
-      new RaftSettings.Pace(Duration.ofMillis(15), Duration.ofMillis(60), Duration.ofMillis(90), Duration.ZERO);
+      new RaftSettings.Pace(Duration.ofMillis(15), Duration.ofMillis(60), Duration.ofMillis(90),
+          Duration.ZERO);
   private static final RaftSettings.Limits LIMITS =
       new RaftSettings.Limits(MESSAGE_BYTES, 4, 3, 1_000, 1_000);
 

@@ -140,7 +140,8 @@ class SealTest {
 
   @Test
   void aPasswordIsAKeyOfItsCluster() {
-    byte[] datagram = Sealer.ofNode(KeyRing.ofPassword("devpass", 13), CLUSTER, START, Gcm.ofRuntime()).seal(TEXT);
+    byte[] datagram = Sealer.ofNode(KeyRing.ofPassword("devpass", 13), CLUSTER, START,
+        Gcm.ofRuntime()).seal(TEXT);
     assertThat(opened(datagram, KeyRing.ofPassword("devpass", 13))).isEqualTo(TEXT);
     assertThat(opened(datagram, KeyRing.ofPassword("devpass", 14))).isNull();
     assertThat(opened(datagram, KeyRing.ofPassword("devpasS", 13))).isNull();

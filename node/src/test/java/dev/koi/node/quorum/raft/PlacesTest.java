@@ -53,7 +53,8 @@ class PlacesTest {
   private static Heartbeat of(NodeId node) {
     Incarnation run = new Incarnation(node, new UUID(0, 1), 5);
     Card card =
-        new Card(run, B.name(), true, true, 0, "1", Duration.ZERO, null, HighWater.NONE, FeatureLevel.INITIAL);
+        new Card(run, B.name(), true, true, 0, "1", Duration.ZERO, null, HighWater.NONE,
+            FeatureLevel.INITIAL);
     Seat seat = new Seat(B.drawn(), new UUID(0, 13), true);
     return new Heartbeat(
         card, new Claim.Listening(), Agreed.EMPTY, List.of(), Duration.ZERO, List.of(), 1, 0, seat);
