@@ -7,6 +7,8 @@
  *   package   runs a package's control script as a service (service/package.c)
  *   service   carries out an action of a service that has a type or a role (service/types.c)
  *   as        becomes a service's script, as the service's user (service/user.c)
+ *   users     renews the copies of the users and groups that `as` reads (service/accounts.c)
+ *   flush     writes files and folders to their disk
  *   exec      becomes the command of `koi exec`, in the tree of a promoted epoch (service/leased.c)
  *   resident  has a process that stays carry out a script's action (service/resident.c)
  *   remove    takes away what outlives the services' processes (net/remove.c)
@@ -19,6 +21,7 @@
  */
 #define _GNU_SOURCE
 #include <errno.h>
+#include <fcntl.h>
 #include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -31,6 +34,7 @@
 #include "net/link_check.h"
 #include "net/remove.h"
 #include "net/vip.h"
+#include "service/accounts.h"
 #include "service/leased.h"
 #include "service/package.h"
 #include "service/resident.h"
@@ -55,6 +59,20 @@ static int become_daemon(char **command) {
   return 1;
 }
 
+/* What GNU's `sync FILE...` does. That of uutils waits for all file systems instead, and reports no error. */
+static int flush(char **paths) {
+  int code = 0;
+  for (; *paths != NULL; paths++) {
+    int file = open(*paths, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
+    if (file < 0 || fsync(file) != 0) {
+      fprintf(stderr, "cannot flush %s: %s\n", *paths, strerror(errno));
+      code = 1;
+    }
+    if (file >= 0) close(file);
+  }
+  return code;
+}
+
 int main(int count, char **arguments) {
   const char *use = count > 2 ? arguments[1] : "";
   if (strcmp(use, "daemon") == 0) return become_daemon(arguments + 2);
@@ -67,6 +85,8 @@ int main(int count, char **arguments) {
   if (count > 3 && strcmp(use, "package") == 0) return adapt_package(count - 2, arguments + 2);
   if (count > 3 && strcmp(use, "service") == 0) return adapt_service(count - 2, arguments + 2);
   if (count > 3 && strcmp(use, "as") == 0) exec_as(arguments[2], arguments + 3);
+  if (count == 3 && strcmp(use, "users") == 0) return refresh_accounts(arguments[2]);
+  if (strcmp(use, "flush") == 0) return flush(arguments + 2);
   if (count == 4 && strcmp(use, "delay-stop") == 0) return delay_stop(arguments[2], arguments[3]);
   if (count == 5 && strcmp(use, "resident") == 0) {
     return call_resident(arguments[2], arguments[3], arguments[4]);
@@ -89,6 +109,8 @@ int main(int count, char **arguments) {
                   "       koi-guard package VERB SCRIPT ... (runs a control script for koinode)\n"
                   "       koi-guard service VERB ... (carries out an action of a service for koinode)\n"
                   "       koi-guard as USER COMMAND... (runs a script as a user for koinode)\n"
+                  "       koi-guard users FOLDER (started by koinode, renews its copies of users and groups)\n"
+                  "       koi-guard flush PATH... (called by a service's script)\n"
                   "       koi-guard resident KEY PROGRAM ACTION (called by a service's script)\n"
                   "       koi-guard exec RUN_DIR GROUP EPOCH COMMAND... (started by koi exec)\n"
                   "       koi-guard vip promote|demote|stop|status|watch|check ADDRESS[/PREFIX] [INTERFACE]\n"

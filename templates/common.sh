@@ -6,6 +6,16 @@ fail() {
   exit 1
 }
 
+# For `sync FILE...`, that of uutils waits for all file systems and reports no error. An older koi-guard does
+# not know `flush`, and exits with 2.
+sync() {
+  if [ "${1#-}" = "$1" ] && [ -x "${KOI_LIB:-/none}/koi-guard" ]; then
+    flush_error=$("$KOI_LIB/koi-guard" flush "$@" 2>&1) && return 0
+    [ $? = 2 ] || { printf '%s\n' "$flush_error" >&2 && return 1; }
+  fi
+  command sync "$@"
+}
+
 # parameter_place PARAMETER VARIABLE: says where the user sets it. Call it in the service's folder.
 parameter_place() {
   if [ -e .cluster ]; then

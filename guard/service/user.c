@@ -3,26 +3,19 @@
 
 #include <errno.h>
 #include <grp.h>
-#include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "../common/scripts.h"
+#include "accounts.h"
 
 static const char PREFIX[] = "KOI_ENV_";
 
 static _Noreturn void refuse(const char *user, const char *cause) {
   fprintf(stderr, "cannot run as user %s: %s\n", user, cause);
   _exit(126);
-}
-
-static const struct passwd *find_user(const char *user) {
-  const struct passwd *entry = getpwnam(user);
-  size_t digits = strspn(user, "0123456789");
-  if (entry != NULL || digits == 0 || digits > 9 || user[digits] != 0) return entry;
-  return getpwuid((uid_t) strtoul(user, NULL, 10));
 }
 
 static void rename_variables(void) {
@@ -41,15 +34,14 @@ static void rename_variables(void) {
 
 void switch_user(const char *user) {
   if (strcmp(user, "-") == 0) return;
-  const struct passwd *entry = find_user(user);
-  if (entry == NULL) refuse(user, "there is no such user");
-  uid_t uid = entry->pw_uid;
-  gid_t gid = entry->pw_gid;
-  must(setenv("HOME", entry->pw_dir, 1), "set HOME");
-  must(setenv("USER", entry->pw_name, 1), "set USER");
-  must(setenv("LOGNAME", entry->pw_name, 1), "set LOGNAME");
-  if (uid != geteuid()) {
-    if (setgid(gid) != 0 || initgroups(entry->pw_name, gid) != 0 || setuid(uid) != 0) {
+  const struct account *a = find_account(user);
+  if (a == NULL) refuse(user, "there is no such user");
+  must(setenv("HOME", a->home, 1), "set HOME");
+  must(setenv("USER", a->name, 1), "set USER");
+  must(setenv("LOGNAME", a->name, 1), "set LOGNAME");
+  must(unsetenv("KOI_USERS"), "remove a variable");
+  if (a->uid != geteuid()) {
+    if (setgid(a->gid) != 0 || setgroups((size_t) a->group_count, a->groups) != 0 || setuid(a->uid) != 0) {
       refuse(user, errno == EPERM ? "only a daemon that runs as root can change the user" : strerror(errno));
     }
   }

@@ -24,8 +24,12 @@ public final class DriverFolder {
 
   private DriverFolder() {}
 
-  /** Sets KOI_LIB in the environment of a process that is about to be started. */
+  /** The system property with which a daemon names the folder of its copies of users and groups. */
+  public static final String USERS = "koi.users";
+
+  /** Sets KOI_LIB and KOI_USERS in the environment of a process that is about to be started. */
   public static void addTo(Map<String, String> environment) {
+    environment.compute("KOI_USERS", (_, _) -> System.getProperty(USERS));
     Path lib = Path.of(System.getProperty("koi.guard", "")).getParent();
     if (lib == null || !Files.isDirectory(lib.resolve("drivers"))) {
       return;

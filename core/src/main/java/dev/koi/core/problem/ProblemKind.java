@@ -325,6 +325,11 @@ public enum ProblemKind {
       WARNING,
       "The node's guards were late in the last minute, so it is chosen last as master.",
       "Check the CPU load on that machine and on its hypervisor."),
+  USER_LOOKUP_SLOW(
+      NOTICE,
+      "The node cannot look up the users and groups of its services in time. Scripts run with the"
+          + " last answer, so a change in the directory does not reach them.",
+      "Check the directory servers that `/etc/nsswitch.conf` names, with `time id USER`."),
   INTERNAL_ERROR(
       NOTICE,
       "A defect in koi has failed a request that only reads, or background work. It is a"

@@ -97,6 +97,9 @@ final class House implements AutoCloseable {
     loop = new Loop(clock, journal);
     Path guard = outside.hosted() ? null : guard(node.guards().on());
     Path runDir = Path.of(node.runDir());
+    if (guard != null) {
+      UserRefresh.keepCopiesIn(runDir);
+    }
     UnixSocketServer door = kept;
     Handoff from = origin.from();
     RealGuards guards = null;

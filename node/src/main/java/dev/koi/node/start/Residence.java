@@ -148,11 +148,13 @@ final class Residence {
     Path guard = !outside.hosted() && Files.isRegularFile(binary) ? binary : null;
     List<Path> paths = files.paths().stream().filter(Files::isRegularFile).toList();
     CredentialWatch credentials = new CredentialWatch();
+    UserRefresh users = new UserRefresh(guard);
     return new ResourceWatch(
         () -> RequiredResources.of(files.current().configuration(), house.socket().path(), guard, paths),
         () ->
             Stream.of(
                     files.log().findings(),
+                    users.findings(),
                     credentials.findings(files.current().configuration()),
                     units == null ? List.<Finding>of() : units.findings())
                 .flatMap(List::stream)
