@@ -13,18 +13,21 @@ import java.util.stream.Stream;
 /**
  * Where a member hears the other nodes, from which its next {@link PeersFile} follows.
  *
- * @param heard the nodes that are heard, this one included
+ * @param heard the nodes that are heard at another address than a service's, this one included
  * @param ofVoters the addresses at which other voters are heard
  * @param configured the addresses that this node started with
  * @param answering the addresses at which any node is heard, and this node's own
  * @param silent addresses that this node has tried for a while in vain
+ * @param ofServices the addresses of virtual IPs, without a port. Packets leave with one if it is
+ *     the first address of its interface
  */
 public record PeerSightings(
     Set<NodeName> heard,
     Set<Endpoint> ofVoters,
     Set<Endpoint> configured,
     Set<Endpoint> answering,
-    Set<Endpoint> silent) {
+    Set<Endpoint> silent,
+    Set<String> ofServices) {
 
   /**
    * An address is dropped only while its node is heard elsewhere, so a node that is down keeps it.
@@ -48,11 +51,16 @@ public record PeerSightings(
         });
     boolean complete = heard.containsAll(voters);
     Stream.concat(
-            before.addresses().stream().filter(each -> !complete || ofVoters.contains(each)),
-            ofVoters.stream().filter(each -> !configured.contains(each)))
+            before.addresses().stream()
+                .filter(each -> !complete || (ofVoters.contains(each) && !isOfService(each))),
+            ofVoters.stream().filter(each -> !configured.contains(each) && !isOfService(each)))
         .filter(each -> !outdated.contains(each))
         .sorted(Comparator.comparing(Endpoint::text))
         .forEach(addresses::add);
     return new PeersFile(voters, List.copyOf(addresses), outdated);
+  }
+
+  private boolean isOfService(Endpoint address) {
+    return ofServices.contains(ResourceOwners.key(address));
   }
 }

@@ -104,9 +104,17 @@ public record PeersFile(
   }
 
   public Configuration applyTo(Configuration configuration) {
+    return applyTo(configuration, List.of());
+  }
+
+  /** The same for a running node, whose configuration has addresses that are to be dropped. */
+  public Configuration applyTo(Configuration configuration, List<Endpoint> dropped) {
     Configuration.Cluster old = configuration.cluster();
     List<Endpoint> transport =
-        Stream.concat(old.transport().stream(), addresses.stream()).distinct().toList();
+        Stream.concat(old.transport().stream(), addresses.stream())
+            .filter(each -> !dropped.contains(each))
+            .distinct()
+            .toList();
     return configuration.with(
         new Configuration.Cluster(
             old.id(),

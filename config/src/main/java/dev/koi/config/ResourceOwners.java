@@ -15,6 +15,11 @@ public final class ResourceOwners {
 
   private ResourceOwners() {}
 
+  /** The endpoint's address, as {@link Leftover#key} spells it. */
+  public static String key(Configuration.Endpoint endpoint) {
+    return Leftover.named(endpoint.host().replaceFirst("%.*", "")).key();
+  }
+
   /**
    * What else has the resource, as a clause such as "is a leftover of group web"; null if nothing
    * has.
@@ -24,7 +29,7 @@ public final class ResourceOwners {
   public static @Nullable String otherUse(
       Configuration configuration, GroupName group, String resource) {
     for (Configuration.Endpoint endpoint : configuration.cluster().transport()) {
-      if (Leftover.named(endpoint.host().replaceFirst("%.*", "")).key().equals(resource)) {
+      if (key(endpoint).equals(resource)) {
         return "is a node's own address in cluster.transport";
       }
     }

@@ -16,14 +16,32 @@ class PeerSightingsTest {
   private static final Endpoint OLD = new Endpoint("10.0.0.2", 1);
   private static final Endpoint NEW = new Endpoint("10.0.0.22", 1);
 
+  private static final Endpoint VIP = new Endpoint("10.0.0.10", 1);
+
   private PeersFile file = new PeersFile(List.of(A, B), List.of(OLD));
 
   /** Node a has started with its file, and hears b at these addresses. */
   private List<Endpoint> after(Set<Endpoint> live, Set<Endpoint> silent) {
-    Set<NodeName> heard = live.isEmpty() ? Set.of(A) : Set.of(A, B);
-    PeerSightings seen = new PeerSightings(heard, live, Set.copyOf(file.addresses()), live, silent);
+    Set<NodeName> heard = Set.of(VIP).containsAll(live) ? Set.of(A) : Set.of(A, B);
+    PeerSightings seen =
+        new PeerSightings(
+            heard, live, Set.copyOf(file.addresses()), live, silent, Set.of(VIP.host()));
     file = PeersFile.parse(seen.next(file, List.of(A, B), new TreeMap<>(Map.of(B, OLD))).text());
     return file.addresses();
+  }
+
+  @Test
+  void theAddressOfAServiceIsNotLearned() {
+    assertThat(after(Set.of(VIP), Set.of(OLD))).containsExactly(OLD);
+    assertThat(after(Set.of(VIP, NEW), Set.of(OLD))).containsExactly(NEW);
+  }
+
+  @Test
+  void oneThatWasRecordedIsDroppedOnceItsNodeIsHeardElsewhere() {
+    file = new PeersFile(List.of(A, B), List.of(VIP), List.of(OLD));
+
+    assertThat(after(Set.of(VIP), Set.of())).containsExactly(VIP);
+    assertThat(after(Set.of(VIP, NEW), Set.of())).containsExactly(NEW);
   }
 
   @Test

@@ -8,6 +8,7 @@ import dev.koi.node.port.Event;
 import dev.koi.node.port.Ports;
 import dev.koi.node.quorum.KeyValueStore;
 import dev.koi.node.quorum.raft.Member;
+import dev.koi.node.runner.ServiceUpdates;
 import dev.koi.node.status.ClusterView;
 import java.time.Duration;
 import java.util.function.Supplier;
@@ -30,10 +31,11 @@ public final class JoinService {
       Supplier<@Nullable KeyValueStore> members,
       Links links,
       Ports ports,
+      ServiceUpdates services,
       Jobs jobs,
       Diary diary) {
     this.members = members;
-    this.peers = new PeersRecorder(cluster, links, ports, jobs, diary);
+    this.peers = new PeersRecorder(cluster, links, ports, services, jobs, diary);
     this.server = new JoinServer(cluster, members, peers, ports, diary);
     this.admission = new MemberAdmission(cluster, diary);
     this.roles = new RoleRecorder(cluster);

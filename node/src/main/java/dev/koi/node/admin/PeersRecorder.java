@@ -4,9 +4,13 @@ import dev.koi.config.Configuration;
 import dev.koi.config.Configuration.Endpoint;
 import dev.koi.config.PeerSightings;
 import dev.koi.config.PeersFile;
+import dev.koi.config.ResourceOwners;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.join.JoinRecords;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Jobs;
 import dev.koi.node.base.Self;
@@ -16,6 +20,7 @@ import dev.koi.node.links.Links;
 import dev.koi.node.links.Path;
 import dev.koi.node.port.Ports;
 import dev.koi.node.quorum.KeyValueStore;
+import dev.koi.node.runner.ServiceUpdates;
 import dev.koi.node.status.ClusterView;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -39,6 +44,7 @@ final class PeersRecorder {
   private final ClusterView cluster;
   private final Links links;
   private final Ports ports;
+  private final ServiceUpdates services;
   private final Jobs jobs;
   private final Diary diary;
   private @Nullable PeersFile saved;
@@ -47,7 +53,14 @@ final class PeersRecorder {
   private Moment nextLook;
   private List<NodeName> lastVoters = List.of();
 
-  PeersRecorder(ClusterView cluster, Links links, Ports ports, Jobs jobs, Diary diary) {
+  PeersRecorder(
+      ClusterView cluster,
+      Links links,
+      Ports ports,
+      ServiceUpdates services,
+      Jobs jobs,
+      Diary diary) {
+    this.services = services;
     this.jobs = jobs;
     this.self = cluster.self();
     this.cluster = cluster;
@@ -74,9 +87,17 @@ final class PeersRecorder {
     PeersFile current = current(member, now);
     if (!current.equals(saved) && !current.electors().isEmpty()) {
       saving = true;
+      Set<String> ofServices = serviceAddresses();
+      List<Endpoint> dropped =
+          before(voters).addresses().stream()
+              .filter(
+                  each ->
+                      !current.addresses().contains(each)
+                          && ofServices.contains(ResourceOwners.key(each)))
+              .toList();
       jobs.<Optional<String>>run(
           job -> ports.files().savePeers(current, job),
-          (failure, at) -> saved(current, failure, at));
+          (failure, at) -> saved(current, dropped, failure, at));
     }
   }
 
@@ -84,7 +105,8 @@ final class PeersRecorder {
    * The file counts only once it is on disk: until then status says that cluster.electors is
    * outdated.
    */
-  private void saved(PeersFile peers, Optional<String> failure, Moment now) {
+  private void saved(
+      PeersFile peers, List<Endpoint> dropped, Optional<String> failure, Moment now) {
     saving = false;
     if (failure.isPresent()) {
       diary.warn(
@@ -93,7 +115,8 @@ final class PeersRecorder {
       return;
     }
     saved = peers;
-    Configuration next = new PeersFile(peers.electors(), List.of()).applyTo(self.configuration());
+    Configuration next =
+        new PeersFile(peers.electors(), List.of()).applyTo(self.configuration(), dropped);
     self.goBy(self.settings().with(next, self.settings().keys()));
   }
 
@@ -104,13 +127,31 @@ final class PeersRecorder {
         .nodes()
         .forEach(node -> joined.put(node.name(), Endpoint.of(node.address(), 0)));
     List<NodeName> voters = member.voters();
+    return sightings(voters, now).next(before(voters), voters, joined);
+  }
+
+  private PeersFile before(List<NodeName> voters) {
     PeersFile before = saved == null ? ports.files().peers() : saved;
-    return sightings(voters, now)
-        .next(before == null ? new PeersFile(voters, List.of()) : before, voters, joined);
+    return before == null ? new PeersFile(voters, List.of()) : before;
+  }
+
+  /** Also those of a service that is refused because its address was recorded as a node's. */
+  private Set<String> serviceAddresses() {
+    Set<String> addresses = new HashSet<>();
+    for (GroupName group :
+        services.groups(each -> each.options().type() instanceof ServiceType.Vip)) {
+      for (ServiceSpec service : services.services(group)) {
+        if (service.options().type() instanceof ServiceType.Vip vip) {
+          vip.addresses().forEach(address -> addresses.add(address.leftover().key()));
+        }
+      }
+    }
+    return addresses;
   }
 
   private PeerSightings sightings(List<NodeName> voters, Moment now) {
     Set<NodeName> heard = new HashSet<>(Set.of(self.settings().name()));
+    Set<String> ofServices = serviceAddresses();
     Set<Endpoint> ofVoters = new HashSet<>();
     Set<Endpoint> configured = new HashSet<>();
     Set<Endpoint> answering = new HashSet<>();
@@ -138,7 +179,9 @@ final class PeersRecorder {
         silent.remove(address);
       }
       if (ago.compareTo(HEARD_WITHIN) <= 0) {
-        heard.add(peer.card().name());
+        if (!ofServices.contains(ResourceOwners.key(address))) {
+          heard.add(peer.card().name());
+        }
         answering.add(address);
         if (voters.contains(peer.card().name())
             && !path.address().getAddress().isLinkLocalAddress()) {
@@ -146,7 +189,7 @@ final class PeersRecorder {
         }
       }
     }
-    return new PeerSightings(heard, ofVoters, configured, answering, silent);
+    return new PeerSightings(heard, ofVoters, configured, answering, silent, ofServices);
   }
 
   static Endpoint endpoint(InetSocketAddress address) {

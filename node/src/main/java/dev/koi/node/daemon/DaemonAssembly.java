@@ -336,7 +336,7 @@ final class DaemonAssembly {
             diary,
             loaded.groups().keySet());
     declarations = new DeclarationServer(cluster, state, controller, post, diary);
-    joins = new JoinService(cluster, store::replica, links, ports, jobs, diary);
+    joins = new JoinService(cluster, store::replica, links, ports, updates, jobs, diary);
     reloading =
         new Reloading(
             self,
