@@ -43,7 +43,7 @@ public sealed interface RunnerReason extends Reason {
   record SlaveThoughPromoted(ServiceName service) implements RunnerReason {}
 
   /** The status says that a service is stopped. */
-  record StoppedByItself(ServiceName service) implements RunnerReason {}
+  record StoppedByItself(ServiceName service, @Nullable String cause) implements RunnerReason {}
 
   /** The status says that a service runs but cannot be promoted now. */
   record NotPromotable(ServiceName service) implements RunnerReason {}

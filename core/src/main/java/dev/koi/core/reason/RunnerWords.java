@@ -36,7 +36,8 @@ public final class RunnerWords {
           r.service() + " reports master (status 90), but was not promoted: demoting it now";
       case RunnerReason.SlaveThoughPromoted r ->
           r.service() + " reports standby (status 91), but was promoted";
-      case RunnerReason.StoppedByItself r -> r.service() + " reports stopped (status 92)";
+      case RunnerReason.StoppedByItself r ->
+          r.service() + " reports stopped (status 92)" + (r.cause() == null ? "" : ": " + r.cause());
       case RunnerReason.NotPromotable r ->
           r.service() + " is running, but cannot be promoted now (status 93)";
       case RunnerReason.CheckFailed r ->

@@ -5,6 +5,7 @@ import dev.koi.core.reason.RunnerReason;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
+import java.util.stream.Stream;
 
 /** What the exit code of a status means: 90 to 93 are the truth, whatever was recorded. */
 final class StatusRule {
@@ -26,7 +27,13 @@ final class StatusRule {
       case MASTER -> master(turn, service);
       case SLAVE -> slave(turn, service);
       case STOPPED -> {
-        turn.say(new RunnerReason.StoppedByItself(service.name()));
+        String cause =
+            service.findings().reported().stream()
+                .filter(problem -> problem.finding().endangersFailover())
+                .flatMap(problem -> Stream.ofNullable(problem.source()))
+                .findFirst()
+                .orElse(null);
+        turn.say(new RunnerReason.StoppedByItself(service.name(), cause));
         yield interrupted(turn, service).with(ServiceRun.Health.UNKNOWN).with(new Phase.Stopped());
       }
       case LIVE -> live(turn, service);

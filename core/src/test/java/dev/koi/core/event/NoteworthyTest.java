@@ -88,7 +88,7 @@ class NoteworthyTest {
 
   @Test
   void whatBecomesOfItsServices() {
-    assertThat(told(new RunnerReason.StoppedByItself(DISK))).isEqualTo("service db disk");
+    assertThat(told(new RunnerReason.StoppedByItself(DISK, null))).isEqualTo("service db disk");
     assertThat(told(new RunnerReason.MasterWithoutLease(DISK))).isEqualTo("service db disk");
     assertThat(told(new RunnerReason.Vanished(DISK))).isEqualTo("service db disk");
     assertThat(told(new RunnerReason.Disabled(DISK, true))).isEqualTo("service db disk");

@@ -103,12 +103,11 @@ record RepeatedFailureProblems(
                 found.failures().getFirst().why());
     String next =
         "remove the cause, which `koi failovers 3 --group %s` shows".formatted(found.group());
-    if (wayBack != null) {
-      String command = "`koi config rollback " + wayBack.number() + "`";
+    // Going back to the empty definition would remove services that have been serving.
+    if (wayBack != null && wayBack.pieces() > 0) {
       next =
-          wayBack.pieces() == 0
-              ? next + ", or remove all services of the definition with " + command
-              : "run " + command + " to take that revision back, or " + next;
+          "run `koi config rollback %d` to take that revision back, or %s"
+              .formatted(wayBack.number(), next);
     }
     long minutes = Math.ceilDiv(found.quiet().toSeconds(), 60);
     return ProblemKind.SERVICE_KEEPS_FAILING
