@@ -1,5 +1,7 @@
 """`koi replica upgrade` for PostgreSQL, as the manual describes it."""
 
+import os
+import shutil
 import subprocess
 import time
 
@@ -93,6 +95,24 @@ class PooledTest(UpgradeCase, BackupCase):
 
     def old_conf(self):
         return self.definition(f"postgres {conda.cached_postgresql(17)}", "data /var/lib/postgresql/17/main")
+
+
+class OldBackrestTest(UpgradeCase, BackupCase):
+    def test_one_that_koi_takes_for_recent_but_that_cannot_archive_is_refused(self):
+        if int(subprocess.check_output(["pgbackrest", "version"], text=True).split(".")[1]) >= 52:
+            self.skipTest("this pgBackRest supports PostgreSQL 17")
+        message = self.operate(*self.upgrade_words(17), "--dry-run", code=1)["message"]
+        self.assertIn("pgBackRest cannot archive for", message)
+
+    @classmethod
+    def setUpClass(cls):
+        super().setUpClass()
+        program = cls.site.folder / "programs/pgbackrest"
+        program.parent.mkdir()
+        real = shutil.which("pgbackrest")
+        program.write_text(f'#!/bin/sh\n[ "$1" != version ] || exec echo pgBackRest 2.99\nexec {real} "$@"\n')
+        program.chmod(0o755)
+        cls.site.environment["PATH"] = f"{program.parent}:{os.environ['PATH']}"
 
 
 class RefusalsTest(UpgradeCase):

@@ -26,6 +26,7 @@ public record Check(Instance db) {
             .run()
             .orFail("Cannot run " + db.program());
     SettingsRules.programRefusal(db.program().toString(), version).ifPresent(Check::refuse);
+    SettingsRules.untested(version).ifPresent(db.out()::line);
     for (String tool : List.of("mariadb", "mariadb-install-db", "mariadb-backup", "mbstream")) {
       if (db.findTool(tool).isEmpty()) {
         refuse(tool + " is missing. Install the packages mariadb-server and mariadb-backup.");

@@ -108,21 +108,18 @@ public record Configuration(Instance db) {
 
   /** Has the server read a file and print its variables. It opens no table, and writes nothing. */
   public Command.Result describe(Path file) {
-    Path empty = Disk.makeUniqueFolder(Path.of(db.call().get("TMPDIR", "/tmp")), "koi-mariadb-");
-    try {
-      return new Command(
-              db.call(),
-              db.program(),
-              "--defaults-file=" + file,
-              "--datadir=" + empty,
-              "--skip-log-error",
-              "--help",
-              "--verbose")
-          .within(60)
-          .run();
-    } finally {
-      Disk.deleteTree(empty);
-    }
+    // The file's folder stands for a data directory without tables, so a start needs no room in
+    // /tmp.
+    return new Command(
+            db.call(),
+            db.program(),
+            "--defaults-file=" + file,
+            "--datadir=" + Disk.parent(file),
+            "--skip-log-error",
+            "--help",
+            "--verbose")
+        .within(60)
+        .run();
   }
 
   public void noteScheduler(ServerOptions options) {

@@ -80,6 +80,17 @@ public final class SettingsRules {
                 .formatted(program, major, minor));
   }
 
+  /** The warning for a series that is newer than any in koi's tests. Takes the same output. */
+  public static Optional<String> untested(String output) {
+    Matcher version = VERSION.matcher(output);
+    return version.find()
+            && Integer.parseInt(version.group(1)) * 100 + Integer.parseInt(version.group(2)) > 1108
+        ? Optional.of(
+            "This koi was tested with MariaDB up to 11.8, and not with %s.%s. Try a failover with `koi drill` before you rely on it."
+                .formatted(version.group(1), version.group(2)))
+        : Optional.empty();
+  }
+
   /** Takes the names in a data directory. */
   public static Optional<String> dataRefusal(String data, List<String> names) {
     if (names.contains("mysql.ibd")) {
@@ -99,6 +110,9 @@ public final class SettingsRules {
     List<String> refusals = new ArrayList<>();
     if (options.isOn("wsrep_on")) {
       refusals.add("wsrep_on turns on Galera, which chooses its writers itself");
+    }
+    if (!options.get("binlog_storage_engine").isEmpty()) {
+      refusals.add("binlog_storage_engine has no semi-synchronous replication");
     }
     if (options.isOn("encrypt_binlog")) {
       refusals.add("with encrypt_binlog, koi cannot read the position of a stopped server");

@@ -27,6 +27,9 @@ class SettingsRulesTest {
         .contains("version 10.6");
     assertThat(SettingsRules.programRefusal("d", "d  Ver 8.4.3 for Linux (MySQL)").orElseThrow())
         .contains("Oracle's MySQL");
+    assertThat(SettingsRules.untested("d  Ver 11.8.3-MariaDB for x")).isEmpty();
+    assertThat(SettingsRules.untested("d  Ver 12.3.1-MariaDB").orElseThrow())
+        .contains("not with 12.3");
     assertThat(SettingsRules.dataRefusal("/d", List.of("ibdata1", "mysql"))).isEmpty();
     assertThat(SettingsRules.dataRefusal("/d", List.of("mysql.ibd")).orElseThrow())
         .contains("Oracle");
@@ -51,6 +54,8 @@ class SettingsRulesTest {
             (setting, cause) ->
                 assertThat(SettingsRules.settingRefusals(call(setting)).toString())
                     .contains(cause));
+    assertThat(SettingsRules.settingRefusals(call("binlog_storage_engine=innodb")).toString())
+        .contains("no semi-synchronous");
     assertThat(
             SettingsRules.settingRefusals(
                 call("event_scheduler=ON\nskip_name_resolve=1\ninnodb_undo_directory=./")))

@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 /** Finds the cause in what the server and psql have written. */
 public final class Messages {
   private static final Pattern SEVERE = Pattern.compile("(?:FATAL|PANIC|ERROR):  (.*)");
+  private static final Pattern LEVEL = Pattern.compile("\\b([A-Z]{3,9}[1-5]?):  ");
   private static final Pattern CRASH =
       Pattern.compile("PANIC:  (.*)|(?:LOG:  |\")([^\"]* was terminated by signal [^\"]*)");
   private static final Pattern REPLAY_ENDED =
@@ -59,9 +60,27 @@ public final class Messages {
     return String.join("\n", kept);
   }
 
-  /** The last error of the server that started last; empty if there is none. */
+  /** The lines of errors that end a process. A statement's error can quote a client's values. */
+  public static List<String> fatalLines(List<String> log) {
+    List<String> kept = new ArrayList<>();
+    boolean fatal = false;
+    for (String line : log) {
+      Matcher level = LEVEL.matcher(line);
+      if (!line.startsWith("\t") && level.find()) {
+        fatal =
+            level.group(1).matches("FATAL|PANIC")
+                || (fatal && level.group(1).matches("DETAIL|HINT"));
+        if (fatal) {
+          kept.add(line);
+        }
+      }
+    }
+    return kept;
+  }
+
+  /** The last fatal error of the server that started last; empty if there is none. */
   public static String lastError(List<String> log) {
-    for (String line : sinceStart(log).reversed()) {
+    for (String line : fatalLines(sinceStart(log)).reversed()) {
       Matcher error = SEVERE.matcher(line);
       if (error.find()
           && !Text.containsAny(line, "the database system is", "due to administrator")) {
@@ -163,6 +182,11 @@ public final class Messages {
         "database \"postgres\" is not currently accepting",
         "invalid database \"postgres\"",
         "language \"plpgsql\" does not exist");
+  }
+
+  /** Whether a login has met a database that is being dropped, or that was closed just now. */
+  public static boolean isDatabaseClosed(String errors) {
+    return Text.containsAny(errors, "invalid database", "is not currently accepting");
   }
 
   /** The first line of pgBackRest's error. One that ends in a colon has its cause in the next. */

@@ -220,13 +220,19 @@ public record Configuration(Instance pg) {
 
   /** The value with this call's settings, which need not be written yet. */
   public String plannedValue(String name) {
-    Path folder = Disk.makeUniqueFolder(Path.of(pg.call().get("TMPDIR", "/tmp")), "koi-");
+    // Each start asks this, and must not depend on room in /tmp. A new service has no folder yet.
+    Path parent = Disk.parent(mainFile());
+    boolean isNew = !Files.isWritable(parent);
+    Path scratch =
+        isNew
+            ? Disk.makeUniqueFolder(Path.of(pg.call().get("TMPDIR", "/tmp")), "koi-")
+            : parent.resolve("planned-" + ProcessHandle.current().pid() + "-" + name);
     try {
-      Path file = folder.resolve("settings");
-      Disk.write(file, text().includeOwn() + "\n" + Text.ofLines(text().shared()));
+      Path file = isNew ? scratch.resolve("settings") : scratch;
+      pg.writeUsingReserve(file, text().includeOwn() + "\n" + Text.ofLines(text().shared()));
       return value(name, file);
     } finally {
-      Disk.deleteTree(folder);
+      Disk.deleteTree(scratch);
     }
   }
 

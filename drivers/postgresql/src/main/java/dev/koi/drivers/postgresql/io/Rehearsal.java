@@ -5,6 +5,7 @@ import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Time;
+import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Postmaster;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,6 +17,9 @@ public final class Rehearsal implements AutoCloseable {
 
   /** koi allows the whole check four minutes. */
   private static final long LIMIT_MILLIS = 200_000;
+
+  /** The exit code of pgBackRest for its VersionNotSupportedError. */
+  private static final int UNSUPPORTED_VERSION = 46;
 
   private final Instance old;
   private final Instance next;
@@ -59,6 +63,44 @@ public final class Rehearsal implements AutoCloseable {
                 .formatted(next.postgres(), lack));
       }
       server.stopCleanly();
+    }
+    if (old.parameters().hasStanza()) {
+      tryArchiving();
+    }
+  }
+
+  /** Has pgBackRest read the new version's control file and WAL, in a repository of its own. */
+  private void tryArchiving() {
+    if (Disk.read(new Backrest(old).configFile()).contains("pg-version-force")) {
+      return; // the administrator has overruled pgBackRest's own check
+    }
+    Path wal = newData.resolve("pg_wal");
+    String segment =
+        Disk.names(wal).stream()
+            .filter(name -> name.length() == 24)
+            .min(String::compareTo)
+            .orElseThrow();
+    for (List<Object> words :
+        List.<List<Object>>of(
+            List.of("--no-online", "stanza-create"),
+            List.of("archive-push", wal.resolve(segment)))) {
+      Command.Result result =
+          new Command(old.call(), "pgbackrest", "--no-config", "--stanza=rehearsal")
+              .add("--pg1-path=" + newData, "--repo1-path=" + folder.resolve("repository"))
+              .add("--lock-path=" + folder.resolve("lock"), "--log-level-file=off")
+              .add("--log-level-console=off", "--log-level-stderr=error")
+              .addAll(words)
+              .within(secondsLeft())
+              .run();
+      String cause = Messages.backrestCause(result.errors());
+      if (result.code() == UNSUPPORTED_VERSION) {
+        throw new Failure(
+            "This node's pgBackRest cannot archive for %s, so install a newer one first: %s"
+                .formatted(next.postgres(), cause));
+      } else if (!result.ok()) {
+        old.out().line("Cannot tell whether pgBackRest supports the new version: " + cause);
+        return;
+      }
     }
   }
 

@@ -48,8 +48,7 @@ public record ServerLog(Instance pg) {
   }
 
   private void printLastErrors(List<String> log) {
-    log.reversed().stream()
-        .filter(line -> Text.containsAny(line, "FATAL", "PANIC", "ERROR", "DETAIL", "HINT"))
+    Messages.fatalLines(log).reversed().stream()
         .limit(4)
         .toList()
         .reversed()

@@ -169,7 +169,8 @@ public final class Starter {
   /**
    * Settings on the command line cannot be overridden. With the user's restore_command, a standby
    * could take more WAL after its final position. A restore leaves its recovery target behind,
-   * which only a primary ignores.
+   * which only a primary ignores. A refused login and a crash can be told only from the server's
+   * messages, so those must not be translated.
    */
   private List<String> fixedSettings(String restoreCommand) {
     Parameters parameters = pg.parameters();
@@ -184,6 +185,7 @@ public final class Starter {
                 "wal_log_hints=on",
                 "full_page_writes=on",
                 "restart_after_crash=off",
+                "lc_messages=C",
                 "recovery_min_apply_delay=0",
                 "restore_command=" + restoreCommand,
                 "recovery_target_timeline=latest"));

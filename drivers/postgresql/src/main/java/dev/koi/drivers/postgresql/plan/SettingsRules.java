@@ -12,12 +12,23 @@ public final class SettingsRules {
   private static final Pattern MANAGED =
       Pattern.compile(
           "(?i)port|listen_addresses|hot_standby|wal_log_hints|full_page_writes|restart_after_crash"
-              + "|recovery_min_apply_delay|recovery_target.*|promote_trigger_file"
+              + "|lc_messages|recovery_min_apply_delay|recovery_target.*|promote_trigger_file"
               + "|primary_conninfo|primary_slot_name|synchronous_standby_names"
               + "|data_directory|config_file|hba_file|ident_file|include.*");
   private static final String LOWERED = "off|false|no|0|local|remote_write";
 
+  private static final int NEWEST_TESTED = 18;
+
   private SettingsRules() {}
+
+  /** The warning for a major version that is newer than any in koi's tests. */
+  public static Optional<String> untested(long version) {
+    return version <= NEWEST_TESTED
+        ? Optional.empty()
+        : Optional.of(
+            "This koi was tested with PostgreSQL up to %d, and not with %d. Try a failover with `koi drill` before you rely on it."
+                .formatted(NEWEST_TESTED, version));
+  }
 
   /** The names in {@code settings} that koi sets itself, and ignores. */
   public static List<String> managed(Parameters parameters) {

@@ -3,6 +3,7 @@ package dev.koi.drivers.postgresql.status;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Server;
@@ -70,12 +71,17 @@ public record MachineCheck(Instance pg) {
     if (!library.isEmpty()) {
       return List.of("lacks the library " + library);
     }
-    if (Psql.hasFailedInAStatement(result) || result.timedOut()) {
+    if (result.errors().contains("database locale is incompatible")) {
+      return List.of("lacks the locale of the database " + database);
+    }
+    boolean shutOut =
+        Messages.isLoginRefused(result.errors())
+            || Messages.isOutOfConnections(result.errors())
+            || Messages.isDatabaseClosed(result.errors());
+    if (Psql.hasFailedInAStatement(result) || result.timedOut() || (!result.ok() && !shutOut)) {
       failures.add("in the database " + database + ": " + Psql.cause(result));
     }
-    return result.errors().contains("database locale is incompatible")
-        ? List.of("lacks the locale of the database " + database)
-        : Text.lines(result.out());
+    return Text.lines(result.out());
   }
 
   /** A master that does not answer is reported by its own node. */

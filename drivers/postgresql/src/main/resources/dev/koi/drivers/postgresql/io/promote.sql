@@ -28,7 +28,8 @@ DO $$ BEGIN
     PERFORM pg_sleep(0.002);
     PERFORM pg_terminate_backend(pid) FROM pg_stat_activity WHERE backend_type = 'client backend' AND EXISTS (
       SELECT FROM pg_stat_activity WHERE backend_type = 'startup'
-      AND (wait_event_type IN ('Lock', 'BufferPin') OR wait_event LIKE 'RecoveryConflict%'));
+      AND (wait_event_type IN ('Lock', 'BufferPin') OR wait_event LIKE 'RecoveryConflict%'
+        OR wait_event = 'BufferCleanup')); -- the name of BufferPin from version 19 on
     COMMIT;
   END LOOP;
 END $$;

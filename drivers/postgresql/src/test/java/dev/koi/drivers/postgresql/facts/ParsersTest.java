@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.koi.drivers.kit.contract.Failure;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import org.junit.jupiter.api.Test;
@@ -98,6 +99,18 @@ class ParsersTest {
   })
   void aClientIsNoServerProcess(String title, boolean is) {
     assertThat(Messages.isTitleOf("startup", title)).isEqualTo(is);
+  }
+
+  @Test
+  void theValuesInAClientsErrorAreNoCauseOfAFailure() {
+    List<String> fatal = List.of("12:00 [7] FATAL:  no space left", "12:00 [7] HINT:  Free some.");
+    List<String> log = new ArrayList<>(fatal);
+    log.add("12:01 [8] app@shop ERROR:  invalid input syntax for type integer: \"PANIC:  4111\"");
+    log.add("12:01 [8] app@shop DETAIL:  Key (card)=(4111) already exists.");
+    log.add("\tFATAL:  4111 is the second line of a statement");
+
+    assertThat(Messages.fatalLines(log)).isEqualTo(fatal);
+    assertThat(Messages.lastError(log)).isEqualTo("no space left");
   }
 
   @Test

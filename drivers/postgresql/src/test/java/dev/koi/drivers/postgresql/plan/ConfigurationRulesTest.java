@@ -62,6 +62,12 @@ class ConfigurationRulesTest {
   }
 
   @Test
+  void aVersionBeyondTheTestedOnesGetsAWarning() {
+    assertThat(SettingsRules.untested(18)).isEmpty();
+    assertThat(SettingsRules.untested(19).orElseThrow()).contains("not with 19");
+  }
+
+  @Test
   void theArchiveCommandWaitsForAStandbyAndCannotBeReplaced() {
     Parameters parameters =
         new Parameters(Examples.call("start", "STANZA=main KOI_SETTINGS=Archive_Command=true"));
