@@ -47,7 +47,7 @@ echo 1 >root/www/index.html
 tar -C root -c . | podman import -q --change 'CMD ["/bin/application"]' - {REGISTRY}/plain:1
 build() {{
   printf 'FROM {REGISTRY}/plain:1\\nCOPY marker %s\\n%s\\n' "$2" \\
-    'HEALTHCHECK --interval=2s --timeout=2s --retries=2 CMD test ! -e /sick' >Containerfile
+    'HEALTHCHECK --interval=2s --timeout=2s --retries=2 CMD echo SECRET; test ! -e /sick' >Containerfile
   echo "$1" >marker
   podman build -q --format docker --ignorefile <(printf '*\\n!marker\\n') -t "{REGISTRY}/shop:$1" .
   podman push -q "{REGISTRY}/shop:$1"

@@ -150,7 +150,10 @@ class TemplateTest(EngineCase):
         master = self.master()
         master.run("podman exec koi-default.app touch /sick")
         self.site.await_writer(but=master.name)
-        self.assertIn("failed 2 health checks", " ".join(self.a.attempt("koi failures").stdout.split()))
+        public = self.a.attempt("koi failures; koi events; koi failovers 3; koi status -o json").stdout
+        self.assertIn("failed 2 health checks: exit code 1", " ".join(public.split()))
+        self.assertNotIn("SECRET", public)
+        self.assertIn("SECRET", self.a.run(f"koi logs app --node {master.name}"))
         self.site.await_ok()
         master = self.master()
         master.run("podman kill koi-default.app")
