@@ -45,6 +45,9 @@ read_records() {
   if [[ $answer == *";; Couldn't verify signature"* ]]; then
     problem DNS_UPDATE_REFUSED "key_file: the name server $server does not accept the key" \
       "give both the same key name, algorithm and secret; their clocks must agree within 5 minutes"
+  elif ((signed != 3)) && [[ -r $key_file && ${answer,,} == *'permission denied'* ]]; then
+    problem DNS_MISCONFIGURED "key_file: dig may not read $key_file, as under AppArmor's profile for it" \
+      "add \`$(readlink -f "$key_file") r,\` to /etc/apparmor.d/local/dig, and run \`systemctl reload apparmor\`"
   elif ((signed != 3)); then
     problem DNS_MISCONFIGURED "key_file: $key_file holds no usable TSIG key" \
       "give it the output of \`tsig-keygen koi\`"
