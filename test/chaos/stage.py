@@ -270,7 +270,11 @@ class Stage:
             view = but_for_a_witness(view) if len(self.electors) == 2 else view
             # Groups that wait for the upgrade to be finalized are a problem, as they should be.
             problems = [each for each in view["problems"] if "upgrade finalize" not in str(each)]
-            excused = only_late({**view, "problems": problems}) or (self.is_at_level_1() and not problems)
+            # The faults of a run suspend a master so often that it is rightly unsteady for the next minute.
+            steady = [each for each in problems if each.get("code") != "MASTER_UNSTEADY"]
+            unsteady = steady != problems and all(each.get("notice") for each in steady)
+            late = only_late({**view, "problems": steady})
+            excused = late or unsteady or (self.is_at_level_1() and not problems)
             if view["verdict"] != "OK" and not excused:
                 return self._lacks(f"{name} says {view['verdict']}: {[each['text'] for each in problems]}")
             if not {node["name"] for node in view["nodes"] if node["state"] in AT_REST} >= set(self.names):

@@ -91,7 +91,9 @@ class TroubleTest(unittest.TestCase):
     def sql(cls, name, *statements, database="postgres"):
         words = " ".join(f'-c "{each}"' for each in statements)
         psql = f"/usr/lib/postgresql/17/bin/psql -XAtq -v ON_ERROR_STOP=1 -d {database} {words}"
-        return cls.machines[name].run(f"cd / && setpriv --reuid postgres --regid postgres --clear-groups {psql}")
+        return cls.machines[name].run(
+            f"cd / && setpriv --reuid postgres --regid postgres --clear-groups {psql}"
+        )
 
     @classmethod
     def status(cls):
@@ -183,8 +185,12 @@ class TroubleTest(unittest.TestCase):
         standby = next(name for name in NODES if name != master)
         self.addCleanup(self.a.run, f"koi stop {standby} && koi start {standby}")
         self.addCleanup(self.sql, master, "DROP DATABASE shop")
-        self.machines[standby].run(f"rm -r /usr/lib/locale/sv_SE.utf8; koi stop {standby}; koi start {standby}")
-        eventually(lambda: "lacks the locale" in str(self.status()["problems"]), "status names the locale", 60)
+        self.machines[standby].run(
+            f"rm -r /usr/lib/locale/sv_SE.utf8; koi stop {standby}; koi start {standby}"
+        )
+        eventually(
+            lambda: "lacks the locale" in str(self.status()["problems"]), "status names the locale", 60
+        )
 
     def test_the_record_of_a_failover_says_that_a_backend_was_killed(self):
         master = self.master()
@@ -198,11 +204,15 @@ class TroubleTest(unittest.TestCase):
         for name in NODES:
             self.machines[name].run(f"apt-get install -y --no-install-recommends haproxy && {frontend}")
             self.machines[name].run("systemctl disable --now haproxy")
-        self.a.run("cp cluster.conf more.conf; echo 'group web { service haproxy { template haproxy } }' >>more.conf")
+        self.a.run(
+            "cp cluster.conf more.conf; echo 'group web { service haproxy { template haproxy } }' >>more.conf"
+        )
         self.addCleanup(self.a.run, "koi apply cluster.conf --yes --settle 0")
         self.a.run("koi apply more.conf --yes --settle 0 && koi status --wait 2m")
         self.a.run("exec 3<>/dev/tcp/127.0.0.1/81; printf 'GET /cart HTTP/1.0\\r\\n\\r\\n' >&3; cat <&3")
-        eventually(lambda: "GET /cart" in self.a.attempt("koi logs haproxy --node a").stdout, "it is logged", 20)
+        eventually(
+            lambda: "GET /cart" in self.a.attempt("koi logs haproxy --node a").stdout, "it is logged", 20
+        )
 
 
 def longest_wait(writer, since):

@@ -6,7 +6,8 @@ from dataclasses import dataclass
 SEPARATE = """for folder in /tmp /var/log; do
   cp -a $folder /root/moved && mount -t tmpfs -o size=200m,nr_inodes=5000 none $folder &&
     cp -a /root/moved/. $folder && rm -r /root/moved || exit 1
-done"""
+done
+systemctl restart systemd-journald && journalctl --flush"""
 
 SILENT_DNS = """nft 'add table ip dns; add chain ip dns in { type filter hook input priority 0; }'
 nft add rule ip dns in udp dport 53 drop
