@@ -24,8 +24,8 @@ enum { FORMAT = 1 };
 /* The C library leaves out the groups of a source that has timed out, and reports no error. */
 static const uint64_t TRUSTED_WITHIN = 3 * SECOND;
 
-/* How long a script waits for a new answer after a local user or group has changed. */
-static const struct itimerval PATIENCE = {.it_value = {.tv_usec = 500000}};
+/* How long the first script after a change of a local user or group waits for a new answer. */
+static const struct itimerval PATIENCE = {.it_value = {.tv_sec = 3}};
 
 static struct account kept, fresh;
 
@@ -44,6 +44,14 @@ static size_t size_of(const struct account *a) {
   return offsetof(struct account, groups) + (size_t) a->group_count * sizeof(gid_t);
 }
 
+static bool is_local(const char *name) {
+  FILE *file = fopen("/etc/passwd", "re");
+  const struct passwd *entry = NULL;
+  while (file != NULL && (entry = fgetpwent(file)) != NULL && strcmp(entry->pw_name, name) != 0) {}
+  if (file != NULL) fclose(file);
+  return entry != NULL;
+}
+
 static bool look_up(const char *user, struct account *a) {
   a->files = local_files();
   const struct passwd *entry = getpwnam(user);
@@ -57,6 +65,7 @@ static bool look_up(const char *user, struct account *a) {
   a->gid = entry->pw_gid;
   snprintf(a->name, sizeof a->name, "%s", entry->pw_name);
   snprintf(a->home, sizeof a->home, "%s", entry->pw_dir);
+  a->is_local = is_local(a->name);
   a->group_count = a->uid == geteuid() ? 0 : NGROUPS_MAX; /* the caller keeps its own groups */
   if (a->group_count > 0 && getgrouplist(a->name, a->gid, a->groups, &a->group_count) < 0) {
     a->group_count = NGROUPS_MAX;
@@ -95,26 +104,29 @@ static void store(int folder, const char *user, const struct account *a) {
   if (!whole || renameat(folder, name, folder, user) != 0) unlinkat(folder, name, 0);
 }
 
-static void add_kept_groups(struct account *a) {
+/* A source that is down can also fail at once. A group is left only if it can still be looked up. */
+static void add_kept_groups(struct account *a, bool trusted) {
   for (int i = 0; i < kept.group_count && a->group_count < NGROUPS_MAX; i++) {
     int at = 0;
     while (at < a->group_count && a->groups[at] != kept.groups[i]) at++;
-    if (at == a->group_count) a->groups[a->group_count++] = kept.groups[i];
+    if (at == a->group_count && (!trusted || getgrgid(kept.groups[i]) == NULL)) {
+      a->groups[a->group_count++] = kept.groups[i];
+    }
   }
 }
 
-/* Returns whether `a` holds the answer. A user who is missing only in the directory keeps the copy,
-   because a directory that is down looks the same. */
+/* Returns whether `a` holds the answer. A user who has left the directory keeps the copy, because a
+   directory that is down looks the same. */
 static bool renew(int folder, const char *user, bool known, struct account *a) {
   uint64_t begun = read_clock(CLOCK_MONOTONIC);
   bool found = look_up(user, a);
   bool trusted = read_clock(CLOCK_MONOTONIC) - begun < TRUSTED_WITHIN;
-  if (!found && known && (!trusted || a->files == kept.files)) {
+  if (!found && known && !kept.is_local) {
     kept.files = a->files;
     memcpy(a, &kept, size_of(&kept));
     found = true;
-  } else if (found && known && !trusted && a->uid == kept.uid) {
-    add_kept_groups(a);
+  } else if (found && known && a->uid == kept.uid && a->gid == kept.gid) {
+    add_kept_groups(a, trusted);
   }
   if (found) store(folder, user, a);
   else unlinkat(folder, user, 0);
@@ -136,8 +148,16 @@ static const struct account *renewed_or_kept(int folder, const char *user) {
   int status = 0;
   pid_t ended = -1;
   while (child > 0 && (ended = waitpid(child, &status, 0)) < 0 && errno == EINTR) {}
-  if (ended < 0 || !WIFEXITED(status)) return &kept;
-  return WEXITSTATUS(status) == 0 ? a : NULL;
+  if (ended > 0 && WIFEXITED(status)) return WEXITSTATUS(status) == 0 ? a : NULL;
+  kept.files = local_files(); /* later scripts leave the answer to the next refresh */
+  store(folder, user, &kept);
+  return &kept;
+}
+
+/* A demotion has a deadline, and concerns a server that was started with the copy. */
+static bool is_urgent(void) {
+  const char *action = getenv("KOI_ACTION");
+  return getenv("KOI_CUT_MS") != NULL || (action != NULL && strcmp(action, "demote") == 0);
 }
 
 const struct account *find_account(const char *user) {
@@ -145,7 +165,7 @@ const struct account *find_account(const char *user) {
   if (folder < 0) return look_up(user, &fresh) ? &fresh : NULL;
   const struct account *found = &kept;
   if (!load(folder, user)) found = renew(folder, user, false, &fresh) ? &fresh : NULL;
-  else if (kept.files != local_files()) found = renewed_or_kept(folder, user);
+  else if (kept.files != local_files() && !is_urgent()) found = renewed_or_kept(folder, user);
   close(folder);
   return found;
 }

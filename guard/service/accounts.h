@@ -13,6 +13,7 @@
 struct account {
   uint64_t format;
   uint64_t files; /* changes with /etc/passwd and /etc/group */
+  int is_local;   /* whether /etc/passwd has it */
   uid_t uid;
   gid_t gid;
   int group_count;

@@ -9,7 +9,8 @@ from pathlib import Path
 
 from harness import native
 
-# The file `groups` has the directory's group. With the file `silent`, the next one lacks it, after 4 s.
+# The file `groups` has the directory's group. With the file `silent`, the next one lacks it, after 4 s,
+# and with the file `down` all lack it.
 DIRECTORY = r"""
 #include <stdio.h>
 #include <unistd.h>
@@ -19,7 +20,12 @@ int getgrouplist(const char *user, gid_t own, gid_t *groups, int *count) {
   fclose(asked);
   groups[0] = own;
   if (access("silent", F_OK) == 0) return sleep(4), unlink("silent"), *count = 1;
+  if (access("down", F_OK) == 0) return *count = 1;
   return *count = 1 + fscanf(fopen("groups", "r"), "%u", groups + 1);
+}
+void *getgrgid(gid_t group) {
+  static char entry[64];
+  return access("down", F_OK) == 0 ? NULL : entry;
 }
 """
 FILES_AT = 8  # where a copy has the stamp of /etc/passwd and /etc/group
@@ -73,6 +79,17 @@ class UsersTest(unittest.TestCase):
         self.assertTrue((self.folder / "silent").exists(), "it has waited for the whole lookup")
         self.run_guard("users", self.users)
         self.assertEqual("4001", self.group())
+
+    def test_nor_does_one_that_fails_at_once(self):
+        (self.folder / "down").touch()
+        self.run_guard("users", self.users)
+        self.assertEqual("4001", self.group())
+
+    def test_a_demotion_never_asks(self):
+        self.change_local_files()
+        self.variables["KOI_ACTION"] = "demote"
+        self.assertEqual("4001", self.group())
+        self.assertEqual("nobody\n", (self.folder / "asked").read_text())
 
     def test_copies_that_others_could_have_written_are_not_read(self):
         (self.folder / "groups").write_text("4002")

@@ -61,7 +61,7 @@ class TroubleTest(unittest.TestCase):
             shutil.copy(debian.deb(), machine.home)
             cls.network.connect(name, "lan", f"192.0.2.{number}/24")
             machine.boot()
-            machine.run(SEPARATE)
+            machine.run(f"mount --make-rshared / && {SEPARATE}")  # as systemd does outside a container
             machine.run("LANG=de_DE.UTF-8 pg_createcluster --start 17 main")
         cls.a = cls.machines["a"]
         cls.form_cluster()
@@ -198,6 +198,14 @@ class TroubleTest(unittest.TestCase):
             self.machines[master].run(f"kill -9 {connection.query('SELECT pg_backend_pid()')[0][0]}")
         said = "koi failovers 1 | tr -s ' \\n' ' ' | grep 'terminated by signal 9'"
         eventually(lambda: self.a.attempt(said).returncode == 0, "the failover has its cause", 60)
+
+    def test_a_virtual_ip_that_was_recorded_as_a_nodes_address_is_dropped(self):
+        master = self.master()
+        standby = self.machines[next(name for name in NODES if name != master)]
+        standby.run(f"systemctl stop koinode; echo address {VIP} >>/etc/koi/koi.conf.peers")
+        standby.run("systemctl start koinode")
+        eventually(lambda: VIP not in standby.run("cat /etc/koi/koi.conf.peers"), "it is dropped", 60)
+        self.a.run(f"koi status --wait 2m && koi move default {standby.name}")
 
     def test_haproxy_logs_from_its_chroot_as_under_its_own_unit(self):
         frontend = "printf 'frontend shop\\n bind :81\\n' >>/etc/haproxy/haproxy.cfg"

@@ -20,6 +20,8 @@ import java.util.stream.Stream;
  * @param silent addresses that this node has tried for a while in vain
  * @param ofServices the addresses of virtual IPs, without a port. Packets leave with one if it is
  *     the first address of its interface
+ * @param ofMasters those of them at which their group's master is heard. That shows that the
+ *     address is not a node's which a service names by mistake
  */
 public record PeerSightings(
     Set<NodeName> heard,
@@ -27,7 +29,8 @@ public record PeerSightings(
     Set<Endpoint> configured,
     Set<Endpoint> answering,
     Set<Endpoint> silent,
-    Set<String> ofServices) {
+    Set<String> ofServices,
+    Set<Endpoint> ofMasters) {
 
   /**
    * An address is dropped only while its node is heard elsewhere, so a node that is down keeps it.
@@ -52,7 +55,8 @@ public record PeerSightings(
     boolean complete = heard.containsAll(voters);
     Stream.concat(
             before.addresses().stream()
-                .filter(each -> !complete || (ofVoters.contains(each) && !isOfService(each))),
+                .filter(
+                    each -> !ofMasters.contains(each) && (!complete || ofVoters.contains(each))),
             ofVoters.stream().filter(each -> !configured.contains(each) && !isOfService(each)))
         .filter(each -> !outdated.contains(each))
         .sorted(Comparator.comparing(Endpoint::text))

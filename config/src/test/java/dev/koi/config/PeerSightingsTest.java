@@ -18,6 +18,7 @@ class PeerSightingsTest {
 
   private static final Endpoint VIP = new Endpoint("10.0.0.10", 1);
 
+  private Set<Endpoint> ofMasters = Set.of();
   private PeersFile file = new PeersFile(List.of(A, B), List.of(OLD));
 
   /** Node a has started with its file, and hears b at these addresses. */
@@ -25,7 +26,7 @@ class PeerSightingsTest {
     Set<NodeName> heard = Set.of(VIP).containsAll(live) ? Set.of(A) : Set.of(A, B);
     PeerSightings seen =
         new PeerSightings(
-            heard, live, Set.copyOf(file.addresses()), live, silent, Set.of(VIP.host()));
+            heard, live, Set.copyOf(file.addresses()), live, silent, Set.of(VIP.host()), ofMasters);
     file = PeersFile.parse(seen.next(file, List.of(A, B), new TreeMap<>(Map.of(B, OLD))).text());
     return file.addresses();
   }
@@ -37,11 +38,12 @@ class PeerSightingsTest {
   }
 
   @Test
-  void oneThatWasRecordedIsDroppedOnceItsNodeIsHeardElsewhere() {
+  void oneThatWasRecordedIsDroppedOnceItsMasterIsHeardThere() {
     file = new PeersFile(List.of(A, B), List.of(VIP), List.of(OLD));
+    assertThat(after(Set.of(VIP, NEW), Set.of())).containsExactly(VIP, NEW);
+    ofMasters = Set.of(VIP);
 
-    assertThat(after(Set.of(VIP), Set.of())).containsExactly(VIP);
-    assertThat(after(Set.of(VIP, NEW), Set.of())).containsExactly(NEW);
+    assertThat(after(Set.of(VIP), Set.of())).containsExactly(NEW);
   }
 
   @Test

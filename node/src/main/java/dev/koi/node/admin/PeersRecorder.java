@@ -24,8 +24,10 @@ import dev.koi.node.runner.ServiceUpdates;
 import dev.koi.node.status.ClusterView;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -87,7 +89,7 @@ final class PeersRecorder {
     PeersFile current = current(member, now);
     if (!current.equals(saved) && !current.electors().isEmpty()) {
       saving = true;
-      Set<String> ofServices = serviceAddresses();
+      Set<String> ofServices = serviceAddresses().keySet();
       List<Endpoint> dropped =
           before(voters).addresses().stream()
               .filter(
@@ -136,13 +138,13 @@ final class PeersRecorder {
   }
 
   /** Also those of a service that is refused because its address was recorded as a node's. */
-  private Set<String> serviceAddresses() {
-    Set<String> addresses = new HashSet<>();
+  private Map<String, GroupName> serviceAddresses() {
+    Map<String, GroupName> addresses = new HashMap<>();
     for (GroupName group :
         services.groups(each -> each.options().type() instanceof ServiceType.Vip)) {
       for (ServiceSpec service : services.services(group)) {
         if (service.options().type() instanceof ServiceType.Vip vip) {
-          vip.addresses().forEach(address -> addresses.add(address.leftover().key()));
+          vip.addresses().forEach(address -> addresses.put(address.leftover().key(), group));
         }
       }
     }
@@ -151,7 +153,8 @@ final class PeersRecorder {
 
   private PeerSightings sightings(List<NodeName> voters, Moment now) {
     Set<NodeName> heard = new HashSet<>(Set.of(self.settings().name()));
-    Set<String> ofServices = serviceAddresses();
+    Map<String, GroupName> ofServices = serviceAddresses();
+    Set<Endpoint> ofMasters = new HashSet<>();
     Set<Endpoint> ofVoters = new HashSet<>();
     Set<Endpoint> configured = new HashSet<>();
     Set<Endpoint> answering = new HashSet<>();
@@ -179,8 +182,11 @@ final class PeersRecorder {
         silent.remove(address);
       }
       if (ago.compareTo(HEARD_WITHIN) <= 0) {
-        if (!ofServices.contains(ResourceOwners.key(address))) {
+        GroupName group = ofServices.get(ResourceOwners.key(address));
+        if (group == null) {
           heard.add(peer.card().name());
+        } else if (cluster.agreed().group(group).isHeldBy(peer.id())) {
+          ofMasters.add(address);
         }
         answering.add(address);
         if (voters.contains(peer.card().name())
@@ -189,7 +195,8 @@ final class PeersRecorder {
         }
       }
     }
-    return new PeerSightings(heard, ofVoters, configured, answering, silent, ofServices);
+    return new PeerSightings(
+        heard, ofVoters, configured, answering, silent, ofServices.keySet(), ofMasters);
   }
 
   static Endpoint endpoint(InetSocketAddress address) {

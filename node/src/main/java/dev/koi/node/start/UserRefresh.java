@@ -20,6 +20,7 @@ final class UserRefresh {
 
   private static final Duration INTERVAL = Duration.ofSeconds(10);
   private static final Duration SLOW = Duration.ofSeconds(3);
+  private static final Duration LONGEST = Duration.ofMinutes(5);
 
   private final @Nullable Path guard;
   private @Nullable Process running;
@@ -44,6 +45,9 @@ final class UserRefresh {
       running = null;
     } else if (running != null && age.compareTo(SLOW) > 0) {
       wasSlow = true;
+      if (age.compareTo(LONGEST) > 0) {
+        running.destroyForcibly();
+      }
       trouble = "takes more than " + SLOW.toSeconds() + " s";
     } else if (running == null && age.compareTo(INTERVAL) >= 0) {
       begin();

@@ -42,6 +42,7 @@ public record Validate(Instance pg) {
     long version = pg.programVersion();
     SettingsRules.contradiction(pg.parameters(), version).ifPresent(Validate::refuse);
     SettingsRules.untested(version).ifPresent(pg.out()::line);
+    SettingsRules.translated(call).ifPresent(pg.out()::line);
     new Backrest(pg).retention().objection().ifPresent(Validate::refuse);
     if (call.has("KEEP_ASIDE") && call.changes("KEEP_ASIDE")) {
       new FormerDirectories(pg).announceLimit(call.number("KEEP_ASIDE", 0));

@@ -133,7 +133,7 @@ public record Backrest(Instance pg) {
   }
 
   /** Without a file of the service, pgBackRest reads those of the machine. */
-  private String configText() {
+  String configText() {
     List<Path> files = new ArrayList<>(List.of(configFile()));
     if (!Files.isRegularFile(configFile())) {
       Path usual = Path.of("/etc/pgbackrest/pgbackrest.conf");

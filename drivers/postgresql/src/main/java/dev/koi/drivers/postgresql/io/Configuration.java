@@ -220,16 +220,17 @@ public record Configuration(Instance pg) {
 
   /** The value with this call's settings, which need not be written yet. */
   public String plannedValue(String name) {
-    // Each start asks this, and must not depend on room in /tmp. A new service has no folder yet.
-    Path parent = Disk.parent(mainFile());
-    boolean isNew = !Files.isWritable(parent);
-    Path scratch =
-        isNew
-            ? Disk.makeUniqueFolder(Path.of(pg.call().get("TMPDIR", "/tmp")), "koi-")
-            : parent.resolve("planned-" + ProcessHandle.current().pid() + "-" + name);
+    // Each start asks this, so it needs room only here or in /tmp.
+    String settings = text().includeOwn() + "\n" + Text.ofLines(text().shared());
+    Path file = pg.state("planned-" + ProcessHandle.current().pid() + "-" + name);
+    Path scratch = file;
     try {
-      Path file = isNew ? scratch.resolve("settings") : scratch;
-      pg.writeUsingReserve(file, text().includeOwn() + "\n" + Text.ofLines(text().shared()));
+      if (!Disk.tryWrite(file, settings)) {
+        Disk.delete(file);
+        scratch = Disk.makeUniqueFolder(Path.of(pg.call().get("TMPDIR", "/tmp")), "koi-");
+        file = scratch.resolve("settings");
+        Disk.write(file, settings);
+      }
       return value(name, file);
     } finally {
       Disk.deleteTree(scratch);

@@ -71,7 +71,8 @@ public final class Rehearsal implements AutoCloseable {
 
   /** Has pgBackRest read the new version's control file and WAL, in a repository of its own. */
   private void tryArchiving() {
-    if (Disk.read(new Backrest(old).configFile()).contains("pg-version-force")) {
+    if (new Backrest(old).configText().contains("pg-version-force")
+        || old.call().has("PGBACKREST_PG_VERSION_FORCE")) {
       return; // the administrator has overruled pgBackRest's own check
     }
     Path wal = newData.resolve("pg_wal");
@@ -84,8 +85,13 @@ public final class Rehearsal implements AutoCloseable {
         List.<List<Object>>of(
             List.of("--no-online", "stanza-create"),
             List.of("archive-push", wal.resolve(segment)))) {
+      Command command = new Command(old.call(), "pgbackrest", "--no-config", "--stanza=rehearsal");
+      // The service's variables would lead it to the real repositories.
+      old.call().environment().keySet().stream()
+          .filter(name -> name.startsWith("PGBACKREST_"))
+          .forEach(command::without);
       Command.Result result =
-          new Command(old.call(), "pgbackrest", "--no-config", "--stanza=rehearsal")
+          command
               .add("--pg1-path=" + newData, "--repo1-path=" + folder.resolve("repository"))
               .add("--lock-path=" + folder.resolve("lock"), "--log-level-file=off")
               .add("--log-level-console=off", "--log-level-stderr=error")

@@ -12,7 +12,7 @@ public final class SettingsRules {
   private static final Pattern MANAGED =
       Pattern.compile(
           "(?i)port|listen_addresses|hot_standby|wal_log_hints|full_page_writes|restart_after_crash"
-              + "|lc_messages|recovery_min_apply_delay|recovery_target.*|promote_trigger_file"
+              + "|recovery_min_apply_delay|recovery_target.*|promote_trigger_file"
               + "|primary_conninfo|primary_slot_name|synchronous_standby_names"
               + "|data_directory|config_file|hba_file|ident_file|include.*");
   private static final String LOWERED = "off|false|no|0|local|remote_write";
@@ -20,6 +20,15 @@ public final class SettingsRules {
   private static final int NEWEST_TESTED = 18;
 
   private SettingsRules() {}
+
+  /** The warning for a language in {@code settings} that the server's command line overrides. */
+  public static Optional<String> translated(Invocation call) {
+    return has(call, "lc_messages", "(?!C\\b|POSIX|en_).+")
+        ? Optional.of(
+            "settings: lc_messages has no effect, because koi reads the server's messages. Set it"
+                + " for one database with ALTER DATABASE.")
+        : Optional.empty();
+  }
 
   /** The warning for a major version that is newer than any in koi's tests. */
   public static Optional<String> untested(long version) {

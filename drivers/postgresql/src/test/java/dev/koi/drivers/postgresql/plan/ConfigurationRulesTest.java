@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Text;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -59,6 +61,18 @@ class ConfigurationRulesTest {
   void aLogicalSlotNeedsItsWalLevel(String slots, String level, String answer) {
     assertThat(SettingsRules.unusableSlots(Text.words(slots), level).orElse("accepted"))
         .contains(answer);
+  }
+
+  @Test
+  void aLanguageInTheSettingsGetsAWarningAndNoRefusal() {
+    Function<String, Invocation> with =
+        value ->
+            new Invocation(
+                "validate", Path.of("/service"), Map.of("KOI_SETTINGS", "lc_messages=" + value));
+
+    assertThat(SettingsRules.translated(with.apply("de_DE.UTF-8"))).isPresent();
+    assertThat(SettingsRules.translated(with.apply("C.UTF-8"))).isEmpty();
+    assertThat(SettingsRules.managed(new Parameters(with.apply("de_DE.UTF-8")))).isEmpty();
   }
 
   @Test
