@@ -59,13 +59,14 @@ final class Patience {
 
   static @Nullable Moment nextWake(Turn turn) {
     Moment next = isIdle(turn.goal) ? null : Faults.recoverAt(turn);
+    boolean addressReturns = SuspensionRules.hasReturningAddress(turn);
     for (ServiceRun service : turn.services.values()) {
-      next = earlier(next, wake(turn, service));
+      next = earlier(next, wake(turn, service, addressReturns));
     }
     return next;
   }
 
-  private static @Nullable Moment wake(Turn turn, ServiceRun service) {
+  private static @Nullable Moment wake(Turn turn, ServiceRun service, boolean addressReturns) {
     if (turn.isSuspended(service)) {
       return null;
     }
@@ -77,7 +78,7 @@ final class Patience {
       case Phase.Started _, Phase.Promoted _ ->
           turn.wantsRunning(service)
                   && !turn.mustDemote(service)
-                  && !SuspensionRules.holdsCheck(turn, service)
+                  && !SuspensionRules.holdsCheck(turn, service, addressReturns)
               ? service.health().due()
               : null;
       case Phase.RescueSurvey survey -> survey.ticket() == null ? survey.next() : null;

@@ -200,7 +200,8 @@ final class Progress {
           ? service
           : service.with(new ServiceRun.Health(Phase.Answer.READY, null)).with(StartBackoff.NONE);
     }
-    if ((due != null && turn.now.isBefore(due)) || SuspensionRules.holdsCheck(turn, service)) {
+    if ((due != null && turn.now.isBefore(due))
+        || SuspensionRules.holdsCheck(turn, service, SuspensionRules.hasReturningAddress(turn))) {
       return service;
     }
     boolean first =

@@ -181,11 +181,16 @@ public final class SuspensionRules {
    * Whether a check that is due must wait. It may depend on what is frozen, or on an address that
    * is about to return. The last check that may not be dropped still waits for that, but only once.
    */
-  static boolean holdsCheck(Turn turn, ServiceRun service) {
+  static boolean holdsCheck(Turn turn, ServiceRun service, boolean addressReturns) {
     return turn.goal.isSuspended()
-        || (service.health().postponed() <= MAX_POSTPONEMENTS
-            && !isPromotedAddress(service)
-            && turn.services.values().stream().anyMatch(each -> isReturning(turn, each)));
+        || (addressReturns
+            && service.health().postponed() <= MAX_POSTPONEMENTS
+            && !isPromotedAddress(service));
+  }
+
+  /** It looks at every service, so a loop over all of them asks it only once. */
+  static boolean hasReturningAddress(Turn turn) {
+    return turn.services.values().stream().anyMatch(each -> isReturning(turn, each));
   }
 
   /** An address that waits for another service is not returning, since that may need a check. */
