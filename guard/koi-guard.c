@@ -109,7 +109,7 @@ int main(int count, char **arguments) {
                   "       koi-guard package VERB SCRIPT ... (runs a control script for koinode)\n"
                   "       koi-guard service VERB ... (carries out an action of a service for koinode)\n"
                   "       koi-guard as USER COMMAND... (runs a script as a user for koinode)\n"
-                  "       koi-guard users FOLDER (started by koinode, renews its copies of users and groups)\n"
+                  "       koi-guard users FOLDER (started by koinode, renews users and groups)\n"
                   "       koi-guard flush PATH... (called by a service's script)\n"
                   "       koi-guard resident KEY PROGRAM ACTION (called by a service's script)\n"
                   "       koi-guard exec RUN_DIR GROUP EPOCH COMMAND... (started by koi exec)\n"

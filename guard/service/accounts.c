@@ -35,7 +35,8 @@ static uint64_t local_files(void) {
   for (int i = 0; i < 2; i++) {
     struct stat s = {0};
     stat(paths[i], &s);
-    stamp = (stamp * 31 + s.st_ino) * 31 + (uint64_t) s.st_ctim.tv_sec * SECOND + (uint64_t) s.st_ctim.tv_nsec;
+    uint64_t changed = (uint64_t) s.st_ctim.tv_sec * SECOND + (uint64_t) s.st_ctim.tv_nsec;
+    stamp = (stamp * 31 + s.st_ino) * 31 + changed;
   }
   return stamp;
 }

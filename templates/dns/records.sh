@@ -47,7 +47,7 @@ read_records() {
       "give both the same key name, algorithm and secret; their clocks must agree within 5 minutes"
   elif ((signed != 3)) && [[ -r $key_file && ${answer,,} == *'permission denied'* ]]; then
     problem DNS_MISCONFIGURED "key_file: dig may not read $key_file, as under AppArmor's profile for it" \
-      "add \`$(readlink -f "$key_file") r,\` to /etc/apparmor.d/local/dig, and run \`systemctl reload apparmor\`"
+      "add \`$(readlink -f "$key_file") r,\` to /etc/apparmor.d/local/dig, and reload AppArmor"
   elif ((signed != 3)); then
     problem DNS_MISCONFIGURED "key_file: $key_file holds no usable TSIG key" \
       "give it the output of \`tsig-keygen koi\`"

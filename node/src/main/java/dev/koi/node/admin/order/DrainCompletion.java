@@ -68,7 +68,8 @@ final class DrainCompletion implements Plan.Completion {
    */
   private void noteReleased() {
     Agreed agreed = cluster.agreed();
-    List<NodeId> drained = nodes.stream().filter(agreed.spec().drained()::contains).toList();
+    List<NodeId> drained =
+        nodes.stream().filter(node -> agreed.spec().drained().contains(node)).toList();
     for (GroupName group : agreed.groups().keySet()) {
       if (MasterOrders.promoted(cluster, group) == null
           && drained.stream().anyMatch(node -> mayHaveHeld(node, group))) {

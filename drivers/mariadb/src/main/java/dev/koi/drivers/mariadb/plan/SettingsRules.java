@@ -86,7 +86,8 @@ public final class SettingsRules {
     return version.find()
             && Integer.parseInt(version.group(1)) * 100 + Integer.parseInt(version.group(2)) > 1108
         ? Optional.of(
-            "This koi was tested with MariaDB up to 11.8, and not with %s.%s. Try a failover with `koi drill` before you rely on it."
+            ("This koi was tested with MariaDB up to 11.8, and not with %s.%s."
+                    + " Try a failover with `koi drill` before you rely on it.")
                 .formatted(version.group(1), version.group(2)))
         : Optional.empty();
   }

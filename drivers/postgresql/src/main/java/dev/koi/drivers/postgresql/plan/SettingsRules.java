@@ -35,7 +35,8 @@ public final class SettingsRules {
     return version <= NEWEST_TESTED
         ? Optional.empty()
         : Optional.of(
-            "This koi was tested with PostgreSQL up to %d, and not with %d. Try a failover with `koi drill` before you rely on it."
+            ("This koi was tested with PostgreSQL up to %d, and not with %d."
+                    + " Try a failover with `koi drill` before you rely on it.")
                 .formatted(NEWEST_TESTED, version));
   }
 
