@@ -105,7 +105,7 @@ static void store(int folder, const char *user, const struct account *a) {
   if (!whole || renameat(folder, name, folder, user) != 0) unlinkat(folder, name, 0);
 }
 
-/* A source that is down can also fail at once. A group is left only if it can still be looked up. */
+/* A source that is down can also fail at once, so a group that cannot be looked up stays in the copy. */
 static void add_kept_groups(struct account *a, bool trusted) {
   for (int i = 0; i < kept.group_count && a->group_count < NGROUPS_MAX; i++) {
     int at = 0;
