@@ -8,7 +8,7 @@
  *   service   carries out an action of a service that has a type or a role (service/types.c)
  *   as        becomes a service's script, as the service's user (service/user.c)
  *   users     renews the copies of the users and groups that `as` reads (service/accounts.c)
- *   flush     writes files and folders to their disk
+ *   flush     writes files and folders to their disk (service/flush.c)
  *   exec      becomes the command of `koi exec`, in the tree of a promoted epoch (service/leased.c)
  *   resident  has a process that stays carry out a script's action (service/resident.c)
  *   remove    takes away what outlives the services' processes (net/remove.c)
@@ -21,13 +21,13 @@
  */
 #define _GNU_SOURCE
 #include <errno.h>
-#include <fcntl.h>
 #include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "common/oom.h"
 #include "common/scripts.h"
 #include "launcher/launcher.h"
 #include "net/connections.h"
@@ -35,6 +35,7 @@
 #include "net/remove.h"
 #include "net/vip.h"
 #include "service/accounts.h"
+#include "service/flush.h"
 #include "service/leased.h"
 #include "service/package.h"
 #include "service/resident.h"
@@ -54,23 +55,10 @@ static int become_daemon(char **command) {
     fprintf(stderr, "koinode: KOI_PRIORITY is '%s': expected 'realtime' or 'normal'\n", priority);
     return 2;
   }
+  protect_from_oom_killer();
   execv(command[0], command);
   fprintf(stderr, "koinode: cannot execute %s: %s\n", command[0], strerror(errno));
   return 1;
-}
-
-/* What GNU's `sync FILE...` does. That of uutils waits for all file systems instead, and reports no error. */
-static int flush(char **paths) {
-  int code = 0;
-  for (; *paths != NULL; paths++) {
-    int file = open(*paths, O_RDONLY | O_NONBLOCK | O_CLOEXEC);
-    if (file < 0 || fsync(file) != 0) {
-      fprintf(stderr, "cannot flush %s: %s\n", *paths, strerror(errno));
-      code = 1;
-    }
-    if (file >= 0) close(file);
-  }
-  return code;
 }
 
 int main(int count, char **arguments) {
@@ -84,9 +72,9 @@ int main(int count, char **arguments) {
   if (count > 3 && strcmp(use, "link") == 0) return run_link_check(arguments[2], count - 3, arguments + 3);
   if (count > 3 && strcmp(use, "package") == 0) return adapt_package(count - 2, arguments + 2);
   if (count > 3 && strcmp(use, "service") == 0) return adapt_service(count - 2, arguments + 2);
-  if (count > 3 && strcmp(use, "as") == 0) exec_as(arguments[2], arguments + 3);
+  if (count > 3 && strcmp(use, "as") == 0) drop_oom_protection(), exec_as(arguments[2], arguments + 3);
   if (count == 3 && strcmp(use, "users") == 0) return refresh_accounts(arguments[2]);
-  if (strcmp(use, "flush") == 0) return flush(arguments + 2);
+  if (strcmp(use, "flush") == 0) return flush_paths(arguments + 2);
   if (count == 4 && strcmp(use, "delay-stop") == 0) return delay_stop(arguments[2], arguments[3]);
   if (count == 5 && strcmp(use, "resident") == 0) {
     return call_resident(arguments[2], arguments[3], arguments[4]);

@@ -16,6 +16,12 @@ sync() {
   command sync "$@"
 }
 
+# name_server PID [answered]: `status` calls it before it asks the server, and again after the answer. koi
+# then leaves that process running if a check fails or hangs elsewhere. A pid that is not known yet is 0.
+name_server() {
+  [ "${KOI_FEATURE_LEVEL:-0}" -lt 7 ] || echo "KOI_SERVER $*"
+}
+
 # parameter_place PARAMETER VARIABLE: says where the user sets it. Call it in the service's folder.
 parameter_place() {
   if [ -e .cluster ]; then

@@ -107,7 +107,7 @@ on_master() {
 
 # Ends a status script unless the server runs: 92 if it was stopped, else a failure.
 require_server() {
-  server_runs && return 0
+  server_runs && name_server "$server_pid" && return 0
   [[ -e $STATE_FOLDER/process ]] || exit 92
   fail "$1 has exited unexpectedly; see its error log."
 }

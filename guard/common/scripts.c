@@ -16,6 +16,7 @@
 
 #include "census.h"
 #include "frames.h"
+#include "oom.h"
 #include "trees.h"
 
 bool parse(char *body, size_t length, struct order *order) {
@@ -117,6 +118,7 @@ _Noreturn void become(const struct order *order, int output, const struct seat *
   step(setsid(), "make its own session", failure);
   if (!is_address_step(order)) step(fall_back(), "take normal priority", failure);
   if (seat->cell != NULL) sit(seat, failure);
+  drop_oom_protection();
   step(dup2(null_device, 0), "arrange its input", failure);
   step(dup2(output, 1), "arrange its output", failure);
   step(dup2(output, 2), "arrange its output", failure);

@@ -17,6 +17,10 @@
 
 enum { PF_EXITING = 4 }; /* of the flags in /proc/PID/stat */
 
+/* As in the daemon's ProcessLimitWatch: the cgroup whose limit a new group gets, and the daemon's own. */
+#define NEW_GROUP ".new"
+#define DAEMON_CGROUP "/koi-daemon"
+
 struct folder proc;
 
 static const char *next_entry(struct folder *f) {
@@ -82,16 +86,36 @@ const char *tree_name(const struct seat *s) {
   return name;
 }
 
-const char *tree_path(const struct cell *c, const char *tree, const char *file) {
+/* These trees are in the guards' cgroup, outside the services' limits of processes. */
+static bool is_of_guards(const char *tree) {
+  return strcmp(tree, "freezer") == 0 || strcmp(tree, "emergency") == 0;
+}
+
+static const char *path_of(bool of_guards, const char *group, const char *tree, const char *file) {
   static char path[1400];
-  snprintf(path, sizeof path, "%.1023s/%.127s/%.80s/%s", board->trees, c->group, tree, file);
+  const char *suffix = of_guards ? "-guard" : "";
+  snprintf(path, sizeof path, "%.1023s%s/%.127s/%.80s/%s", board->trees, suffix, group, tree, file);
   return path;
 }
 
+const char *tree_path(const struct cell *c, const char *tree, const char *file) {
+  return path_of(is_of_guards(tree), c->group, tree, file);
+}
+
+/* Whether it worked shows when it is joined. */
 void make_tree(const struct seat *s) {
-  mkdir(board->trees, 0755);
-  mkdir(tree_path(s->cell, "", ""), 0755); /* whether it worked shows when it is joined */
+  char limit[32];
+  bool of_guards = is_of_guards(tree_name(s));
+  mkdir(path_of(of_guards, "", "", ""), 0755);
+  bool is_new = mkdir(path_of(of_guards, s->cell->group, "", ""), 0755) == 0;
+  if (is_new && read_text(path_of(of_guards, NEW_GROUP, "", "pids.max"), limit, sizeof limit) > 0) {
+    write_text(tree_path(s->cell, "", "pids.max"), limit);
+  }
   mkdir(tree_path(s->cell, tree_name(s), ""), 0755);
+}
+
+void lift_group_limits(void) {
+  if (board != NULL && board->mode == 1) write_text(path_of(false, "", "", "cgroup.subtree_control"), "-pids");
 }
 
 static bool is_promoted(const char *tree) { return tree[0] == 'e' && tree[1] >= '0' && tree[1] <= '9'; }
@@ -99,10 +123,14 @@ static bool is_promoted(const char *tree) { return tree[0] == 'e' && tree[1] >= 
 void tidy(const struct cell *c, bool all) {
   struct folder f = {.file = open(tree_path(c, "", ""), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
   for (const char *name; (name = next_entry(&f)) != NULL;) {
-    if (name[0] != '.' && (all || is_promoted(name))) rmdir(tree_path(c, name, ""));
+    if (name[0] != '.' && (all || is_promoted(name))) rmdir(path_of(false, c->group, name, ""));
   }
   if (f.file >= 0) close(f.file);
-  if (all) rmdir(tree_path(c, "", ""));
+  if (!all) return;
+  rmdir(tree_path(c, "", ""));
+  rmdir(tree_path(c, "freezer", ""));
+  rmdir(tree_path(c, "emergency", ""));
+  rmdir(path_of(true, c->group, "", ""));
 }
 
 void tidy_all(void) {
@@ -110,7 +138,9 @@ void tidy_all(void) {
   for (int i = 1; i < CELLS; i++) {
     if (is_name(board->cells[i].group, sizeof board->cells[i].group)) tidy(&board->cells[i], true);
   }
+  rmdir(path_of(false, NEW_GROUP, "", ""));
   rmdir(board->trees);
+  rmdir(guards_cgroup("")); /* if the guards have left */
 }
 
 bool is_ours(pid_t pid) {
@@ -188,9 +218,9 @@ static bool is_of_guard(pid_t pid) {
 
 /* cgroup.kill signals the first thread of each process, which does nothing where that has ended. (What is
    read are whole lines, a page of them at most; who is missing is seen by the next look.) */
-static void kill_headless(const struct cell *c, const char *tree) {
+static void kill_headless(bool of_guards, const struct cell *c, const char *tree) {
   static char pids[8192];
-  read_text(tree_path(c, tree, "cgroup.procs"), pids, sizeof pids);
+  read_text(path_of(of_guards, c->group, tree, "cgroup.procs"), pids, sizeof pids);
   for (char *next = pids; *next >= '1' && *next <= '9'; next += *next == '\n') {
     pid_t pid = (pid_t) strtol(next, &next, 10);
     int handle = handle_of(pid);
@@ -212,10 +242,12 @@ static bool remove_cgroup(int parent, const char *name) {
   return unlinkat(parent, name, AT_REMOVEDIR) == 0;
 }
 
-static bool inhabited_cgroup(const struct cell *c, const char *tree, bool cut) {
+static bool inhabited_at(bool of_guards, const struct cell *c, const char *tree, bool cut) {
   char events[256];
-  if (cut && write_text(tree_path(c, tree, "cgroup.kill"), "1")) kill_headless(c, tree);
-  int file = open(tree_path(c, tree, "cgroup.events"), O_RDONLY | O_CLOEXEC);
+  if (cut && write_text(path_of(of_guards, c->group, tree, "cgroup.kill"), "1")) {
+    kill_headless(of_guards, c, tree);
+  }
+  int file = open(path_of(of_guards, c->group, tree, "cgroup.events"), O_RDONLY | O_CLOEXEC);
   if (file < 0) return errno != ENOENT;
   ssize_t n = read(file, events, sizeof events - 1);
   close(file);
@@ -223,8 +255,14 @@ static bool inhabited_cgroup(const struct cell *c, const char *tree, bool cut) {
   if (n <= 0) return errno != ENODEV;
   if (strstr(events, "populated 0") == NULL) return true;
   /* A frozen tree would freeze the next launch. Unlike a thaw, its removal is harmless if it comes late. */
-  read_text(tree_path(c, tree, "cgroup.freeze"), events, sizeof events);
-  return cut && events[0] == '1' && !remove_cgroup(AT_FDCWD, tree_path(c, tree, ""));
+  read_text(path_of(of_guards, c->group, tree, "cgroup.freeze"), events, sizeof events);
+  return cut && events[0] == '1' && !remove_cgroup(AT_FDCWD, path_of(of_guards, c->group, tree, ""));
+}
+
+/* Up to 0.5.0 the guards' trees were beside the others, and that run may have left processes there. */
+static bool inhabited_cgroup(const struct cell *c, const char *tree, bool cut) {
+  bool found = is_of_guards(tree) && inhabited_at(true, c, tree, cut);
+  return inhabited_at(false, c, tree, cut) || found;
 }
 
 /* The line of a process in the one hierarchy of cgroup v2; "": none. */
@@ -244,7 +282,7 @@ bool escaped(bool cut) {
   bool found = false;
   if (launcher == 0 || !is_ours(launcher)) return false;
   if (former == 0 || !is_ours(former)) former = launcher;
-  snprintf(trees, sizeof trees, "/koi-%.63s/", board->node);
+  snprintf(trees, sizeof trees, "/koi-%.63s", board->node);
   read_cgroup(launcher, own, sizeof own);
   rewind_proc();
   for (pid_t pid; (pid = next_pid()) != 0;) {
@@ -270,7 +308,7 @@ bool escaped(bool cut) {
 bool inhabited_cgroups(const struct cell *c, bool cut) {
   bool found = inhabited_cgroup(c, "freezer", cut); /* first, because it may still freeze the others */
   struct folder f = {.file = open(tree_path(c, "", ""), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
-  if (f.file < 0) return errno != ENOENT;
+  if (f.file < 0) return errno != ENOENT || found;
   for (const char *name; (name = next_entry(&f)) != NULL;) {
     bool of_services = strcmp(name, "base") == 0 || strcmp(name, "shared") == 0 || is_promoted(name);
     if (of_services) found |= inhabited_cgroup(c, name, cut);
@@ -293,7 +331,9 @@ bool visit(pid_t pid, const struct seat *s, bool cut) {
 
 bool inhabited(const struct seat *s, bool cut) {
   if (board->mode == 1 && s->tree != ALL) return inhabited_cgroup(s->cell, tree_name(s), cut);
-  if (board->mode == 1 && access(tree_path(s->cell, "", ""), F_OK) != 0) return errno != ENOENT;
+  if (board->mode == 1 && access(tree_path(s->cell, "", ""), F_OK) != 0) {
+    return errno != ENOENT || inhabited_cgroup(s->cell, "freezer", cut);
+  }
   bool found = board->mode == 1 && inhabited_cgroups(s->cell, cut);
   if (board->mode == 1) return escaped(cut) || found; /* he dies with the others, not after them */
   for (int pass = 0; pass < 2; pass++) { /* as in look */
@@ -341,6 +381,8 @@ const char *find_trees(void) {
   f = fopen("/proc/self/cgroup", "re");
   while (f != NULL && fgets(line, sizeof line, f) != NULL) sscanf(line, "0::%1023[^\n]", own);
   if (f != NULL) fclose(f);
+  char *leaf = strrchr(own, '/');
+  if (leaf != NULL && strcmp(leaf, DAEMON_CGROUP) == 0) *leaf = 0;
   size_t skip = strcmp(root, "/") == 0 ? 0 : strlen(root);
   if (own[0] == 0 || strncmp(own, root, skip) != 0) return "our own cgroup is not below its mount";
   const char *below = strcmp(own + skip, "/") == 0 ? "" : own + skip;
@@ -370,6 +412,9 @@ void leave_cgroup(void) {
   if (board->mode != 1) return;
   int length = (int) (strrchr(board->trees, '/') - board->trees);
   snprintf(above, sizeof above, "%.*s/cgroup.procs", length, board->trees);
-  write_text(above, "0");
+  if (!write_text(above, "0")) { /* it holds no process while the groups have limits */
+    snprintf(above, sizeof above, "%.*s" DAEMON_CGROUP "/cgroup.procs", length, board->trees);
+    write_text(above, "0");
+  }
   rmdir(guards_cgroup(""));
 }

@@ -16,6 +16,7 @@
 
 #include "../common/census.h"
 #include "../common/frames.h"
+#include "../common/oom.h"
 #include "../common/scripts.h"
 #include "../common/trees.h"
 
@@ -332,6 +333,7 @@ static void upgrade(uint64_t ticket, char *program) {
     written = written
         && dprintf(state, "%d %d %d %d %d\n", l->leader, l->output, l->ended, l->empty, l->adopted) > 0;
   }
+  if (open_board() == NULL) lift_group_limits();
   char text[16];
   snprintf(text, sizeof text, "%d", state);
   if (run_argument[0] != '/') errno = EINVAL; /* the folder that it is relative to was left */
@@ -410,6 +412,7 @@ int live(const char *folder) {
   keeps_descriptors = state != NULL;
   int signals = begin(folder);
   if (state == NULL) must(let_daemon_pass(), "let the daemon pass");
+  protect_from_oom_killer();
   struct rlimit files;
   must(getrlimit(RLIMIT_NOFILE, &files), "read the limit on open files");
   capacity = files.rlim_cur >= LAUNCHES + OWN_DESCRIPTORS ? LAUNCHES : (int) files.rlim_cur - OWN_DESCRIPTORS;

@@ -183,6 +183,7 @@ static int watch_program(const char *path) {
 
 static int program_state(const struct request *r) {
   pid_t supervisor = find_supervisor(r->arguments[0]);
+  name_server(supervisor);
   if (supervisor != 0) return supervisor > 0 ? STATE_RUNNING : STATE_FAILED;
   char ending[512];
   if (strcmp(r->verb, "monitor") != 0) return STATE_STOPPED;

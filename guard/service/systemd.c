@@ -70,6 +70,7 @@ static int unit_state(const char *name, bool expected) {
     fprintf(stderr, "systemctl does not show the state of %s\n", name);
     return STATE_FAILED;
   }
+  name_server(unit->main);
   if (!is_down(unit)) return expected ? check_running(unit) : STATE_RUNNING;
   for (size_t i = 1; !expected && i < units.count; i++) {
     if (!is_down(&units.items[i])) return STATE_RUNNING; /* such as a socket that can start it at any time */

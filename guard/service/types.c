@@ -68,6 +68,11 @@ int adapt_service(int count, char **words) {
   return NOT_RUN;
 }
 
+void name_server(pid_t pid) {
+  const char *level = getenv("KOI_FEATURE_LEVEL");
+  if (level != NULL && atoi(level) >= 7) dprintf(1, "KOI_SERVER %d answered\n", (int) pid);
+}
+
 const char *logs_command(void) {
   static char command[512];
   const char *service = getenv("KOI_SERVICE"), *group = getenv("KOI_GROUP"), *node = getenv("KOI_NODE");

@@ -46,4 +46,7 @@ int adapt_service(int count, char **words);
 /* The command that shows this service's output on this node. */
 const char *logs_command(void);
 
+/* For a check that has its answer: koi leaves that process, if any, running if a later one cannot run. */
+void name_server(pid_t pid);
+
 #endif

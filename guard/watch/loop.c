@@ -184,6 +184,14 @@ static void miss(const char *what, const char *why) {
   snprintf(missing + length, sizeof missing - length, "%.200s: %.200s\n", what, why);
 }
 
+/* Under a limit of locked memory, arming would fail at that limit. Later mappings then stay unlocked. */
+static int lock_memory(void) {
+  const size_t more_than_a_limit = (size_t) 1 << 30;
+  if (mlockall(MCL_CURRENT | MCL_FUTURE) != 0) return -1;
+  void *trial = mmap(NULL, more_than_a_limit, PROT_NONE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+  return trial == MAP_FAILED ? mlockall(MCL_CURRENT) : munmap(trial, more_than_a_limit);
+}
+
 static void begin_guard(void) {
   must((int) board->daemon == getppid() ? 0 : (errno = ESRCH, -1), "guard another's daemon");
   struct cell *c = board->cells;
@@ -197,7 +205,7 @@ static void begin_guard(void) {
   if (normal) miss("real-time priority", "KOI_PRIORITY is normal");
   /* Without our children: those of a demotion of five hundred services would make us late for K. */
   else if (go_ahead(10, SCHED_RESET_ON_FORK) != 0) miss("real-time priority", strerror(errno));
-  if (mlockall(MCL_CURRENT | MCL_FUTURE) != 0) miss("locked memory", strerror(errno));
+  if (lock_memory() != 0) miss("locked memory", strerror(errno));
   if (!write_text("/proc/self/oom_score_adj", "-1000")) miss("oom score -1000", strerror(errno));
   datagrams[0] = socket(AF_INET, SOCK_DGRAM | SOCK_CLOEXEC, 0);
   datagrams[1] = socket(AF_INET6, SOCK_DGRAM | SOCK_CLOEXEC, 0);

@@ -335,6 +335,7 @@ status() {
   [[ $state != master ]] || after_info=('INFO stats errorstats' "$WRITE_PROBE" 'ECHO probe-answered')
   inspect_files
   read_status
+  name_server "${info[process_id]}" answered
   if [[ ${info[master_failover_state]:-no-failover} != no-failover ]]; then
     # The replica refuses the master's login, so FAILOVER would block all writes for good.
     restore "the master's role after FAILOVER; use koi move instead" 'FAILOVER ABORT'

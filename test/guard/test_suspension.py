@@ -109,7 +109,7 @@ class SuspensionTest(Suspendable):
         self.await_state(SUSPENDED)
         child = self.enterContext(subprocess.Popen(["sleep", "1000"]))
         self.addCleanup(child.kill)
-        Path(self.trees(), GROUP, "freezer/cgroup.procs").write_text(str(child.pid))
+        Path(f"{self.trees()}-guard", GROUP, "freezer/cgroup.procs").write_text(str(child.pid))
         self.ask_to_resume()
         self.await_state(SUSPENDED)
         self.assertEqual(-signal.SIGKILL, child.wait(timeout=60))

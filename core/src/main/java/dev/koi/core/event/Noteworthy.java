@@ -195,6 +195,7 @@ public final class Noteworthy {
       case RunnerReason.SlaveThoughPromoted r -> of(What.SERVICE, group, r.service());
       case RunnerReason.StoppedByItself r -> of(What.SERVICE, group, r.service());
       case RunnerReason.NotPromotable r -> of(What.SERVICE, group, r.service());
+      case RunnerReason.NotChecked r -> of(What.SERVICE, group, r.service());
       case RunnerReason.CheckFailed r -> of(What.SERVICE, group, r.service());
       case RunnerReason.RankingCheckFailed r -> of(What.RANKING_CHECK, group, r.service());
       case RunnerReason.RankingCheckPasses r -> of(What.RANKING_CHECK, group, r.service());

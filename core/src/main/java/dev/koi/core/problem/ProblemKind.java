@@ -330,6 +330,15 @@ public enum ProblemKind {
       "The node cannot look up the users and groups of its services in time. Scripts run with the"
           + " last answer, so a change in the directory does not reach them.",
       "Check the directory servers that `/etc/nsswitch.conf` names, with `time id USER`."),
+  PROCESS_LIMIT_REACHED(
+      WARNING,
+      "A group has reached its limit of processes and threads, so its services can start no more.",
+      "Find the program that has them with `systemd-cgls -u koinode`, or raise `TasksMax` of that"
+          + " unit."),
+  PROCESSES_NOT_LIMITED(
+      NOTICE,
+      "koi cannot set the groups' limits of processes, so one service could use up the machine's.",
+      "Correct the cause that the problem names."),
   INTERNAL_ERROR(
       NOTICE,
       "A defect in koi has failed a request that only reads, or background work. It is a"
@@ -461,6 +470,11 @@ public enum ProblemKind {
       "A service's status check keeps failing. After `fall` failures in a row the service"
           + " has failed.",
       "See the log there."),
+  STATUS_CANNOT_RUN(
+      WARNING,
+      "A service's status check cannot start, or does not get as far as its server. The server"
+          + " still runs, so koi leaves it alone, but would notice only its end.",
+      "Give the machine what the problem names, or see the log there."),
   STATUS_HANGING(
       WARNING,
       "A service's status check does not answer, so a failure would go unnoticed.",

@@ -53,6 +53,10 @@ public sealed interface RunnerReason extends Reason {
       ServiceName service, ScriptOutcome outcome, @Nullable String lastLine, int failures, int fall)
       implements RunnerReason {}
 
+  /** Its status has failed without judging its server, which still runs. */
+  record NotChecked(ServiceName service, ScriptOutcome outcome, @Nullable String lastLine, String cause)
+      implements RunnerReason {}
+
   /** A status with {@code on_failure rank} failed; it counts once {@code failures} is {@code fall}. */
   record RankingCheckFailed(
       ServiceName service, ScriptOutcome outcome, @Nullable String lastLine, int failures, int fall)

@@ -43,6 +43,9 @@ public final class RunnerWords {
       case RunnerReason.CheckFailed r ->
           "%s/status failed (%s in a row; the service fails at %s): %s"
               .formatted(r.service(), r.failures(), r.fall(), withLine(say(r.outcome()), r.lastLine()));
+      case RunnerReason.NotChecked r ->
+          "%s/status has not checked the service, which is left running (%s): %s"
+              .formatted(r.service(), r.cause(), withLine(say(r.outcome()), r.lastLine()));
       case RunnerReason.RankingCheckFailed r when r.failures() < r.fall() ->
           "%s/status failed (%s in a row; the node ranks lower at %s): %s"
               .formatted(r.service(), r.failures(), r.fall(), withLine(say(r.outcome()), r.lastLine()));

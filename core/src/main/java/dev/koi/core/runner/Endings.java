@@ -18,7 +18,8 @@ final class Endings {
 
   private Endings() {}
 
-  static ServiceRun ended(Turn turn, ServiceRun service, Running running, Ending.Report report) {
+  static ServiceRun ended(
+      Turn turn, ServiceRun service, Running running, Ending.Report report, ServerProcess.State server) {
     ServiceRun free = service.withRunning(null);
     for (String repair : ScriptLines.repairs(report.lastLines())) {
       turn.say(new RunnerReason.Repaired(service.name(), repair));
@@ -36,12 +37,17 @@ final class Endings {
       case Phase.Starting _ -> started(turn, said, end);
       case Phase.Asked asked -> StatusRule.answeredFromRest(turn, said, asked, end);
       case Phase.Started _, Phase.Promoted _ -> {
+        CheckEvidence.Obstacle obstacle = CheckEvidence.judge(said, end, report.lastLines(), server);
+        if (obstacle != null && !said.ranksOnly()) {
+          yield StatusRule.unchecked(turn, free, end, obstacle);
+        }
         List<ServiceProblem> reported = ScriptLines.findings(said.name(), report.lastLines());
         boolean freezable = report.lastLines().contains(ScriptLines.FREEZABLE);
         Findings found =
             said.findings()
                 .withReported(reported, FactLines.read(report.lastLines()), freezable)
                 .withLocalWrites(report.lastLines().contains(ScriptLines.LOCAL_WRITES))
+                .with(CheckEvidence.counted(said, report.lastLines(), turn.now))
                 .withLacks(Lack.read(report.lastLines()))
                 .withCertificate(FactLines.last(ScriptLines.CERTIFICATE, report.lastLines()));
         yield said.ranksOnly()
@@ -117,7 +123,8 @@ final class Endings {
 
   private static ServiceRun started(Turn turn, ServiceRun service, End end) {
     if (end.succeeded()) {
-      Findings unasked = service.findings().withReported(List.of(), ReplicaFacts.NONE, false);
+      Findings unasked =
+          service.findings().withReported(List.of(), ReplicaFacts.NONE, false).with(CheckEvidence.NONE);
       return service.with(new Phase.Started()).with(ServiceRun.Health.UNKNOWN).with(unasked);
     }
     return takeDown(fail(turn, service, end));

@@ -29,10 +29,12 @@ record Findings(
     boolean freezable,
     boolean writesLocally,
     List<Lack> lacks,
-    @Nullable String certificate) {
+    @Nullable String certificate,
+    CheckEvidence evidence) {
 
   static final Findings NONE =
-      new Findings(List.of(), ReplicaFacts.NONE, 0, null, false, false, List.of(), null);
+      new Findings(
+          List.of(), ReplicaFacts.NONE, 0, null, false, false, List.of(), null, CheckEvidence.NONE);
 
   /** A single crash that a restart has cured is no lasting problem. */
   private static final int UNSTABLE_FROM = 3;
@@ -49,28 +51,75 @@ record Findings(
     return next.equals(reported) && nextFacts.equals(facts) && inTrees == freezable
         ? this
         : new Findings(
-            next, nextFacts, interruptions, stableAt, inTrees, writesLocally, lacks, certificate);
+            next,
+            nextFacts,
+            interruptions,
+            stableAt,
+            inTrees,
+            writesLocally,
+            lacks,
+            certificate,
+            evidence);
   }
 
   Findings withLocalWrites(boolean next) {
     return next == writesLocally
         ? this
         : new Findings(
-            reported, facts, interruptions, stableAt, freezable, next, lacks, certificate);
+            reported,
+            facts,
+            interruptions,
+            stableAt,
+            freezable,
+            next,
+            lacks,
+            certificate,
+            evidence);
   }
 
   Findings withLacks(List<Lack> next) {
     return next.equals(lacks)
         ? this
         : new Findings(
-            reported, facts, interruptions, stableAt, freezable, writesLocally, next, certificate);
+            reported,
+            facts,
+            interruptions,
+            stableAt,
+            freezable,
+            writesLocally,
+            next,
+            certificate,
+            evidence);
   }
 
   Findings withCertificate(@Nullable String next) {
     return Objects.equals(next, certificate)
         ? this
         : new Findings(
-            reported, facts, interruptions, stableAt, freezable, writesLocally, lacks, next);
+            reported,
+            facts,
+            interruptions,
+            stableAt,
+            freezable,
+            writesLocally,
+            lacks,
+            next,
+            evidence);
+  }
+
+  Findings with(CheckEvidence next) {
+    return next.equals(evidence)
+        ? this
+        : new Findings(
+            reported,
+            facts,
+            interruptions,
+            stableAt,
+            freezable,
+            writesLocally,
+            lacks,
+            certificate,
+            next);
   }
 
   /** The service has stopped, or left the master's role, without an order. */
@@ -86,7 +135,8 @@ record Findings(
         freezable,
         writesLocally,
         lacks,
-        certificate);
+        certificate,
+        evidence);
   }
 
   /** Until when it counts as unstable; null if it does not. */

@@ -44,7 +44,9 @@ final class Inputs {
   private static ServiceRun diskStalled(ServiceRun service, long launchId) {
     Running running = service.running();
     return running != null && running.id() == launchId && service.phase().isUp()
-        ? service.withRunning(running.extendedForDisk())
+        ? service
+            .withRunning(running.extendedForDisk())
+            .with(service.findings().with(service.findings().evidence().withDiskWait()))
         : service;
   }
 
@@ -126,7 +128,7 @@ final class Inputs {
         (_, service) -> {
           Running running = service.running();
           return running != null && running.id() == ended.launchId()
-              ? Endings.ended(turn, service, running, ended.report())
+              ? Endings.ended(turn, service, running, ended.report(), ended.server())
               : service;
         });
   }

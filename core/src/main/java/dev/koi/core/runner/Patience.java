@@ -34,7 +34,8 @@ final class Patience {
    */
   private static ServiceRun givenUp(Turn turn, ServiceRun service, Running running) {
     turn.say(new RunnerReason.OutlivesKill(service.name(), running.action()));
-    return Endings.ended(turn, service, running, new Ending.Report(new Ending.Signalled(SIGKILL), List.of()));
+    Ending.Report killed = new Ending.Report(new Ending.Signalled(SIGKILL), List.of());
+    return Endings.ended(turn, service, running, killed, ServerProcess.State.NOT_RUNNING);
   }
 
   private static Running overran(Turn turn, ServiceRun service, Running running) {

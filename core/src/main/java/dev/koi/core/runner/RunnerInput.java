@@ -25,8 +25,17 @@ public sealed interface RunnerInput {
     }
   }
 
-  /** A script ended; its background children may live on. */
-  record Ended(long launchId, Ending.Report report) implements RunnerInput {}
+  /**
+   * A script ended; its background children may live on.
+   *
+   * @param server the state of the one that {@link CheckEvidence#inDoubt} names
+   */
+  record Ended(long launchId, Ending.Report report, ServerProcess.State server) implements RunnerInput {
+
+    public Ended(long launchId, Ending.Report report) {
+      this(launchId, report, ServerProcess.State.NOT_RUNNING);
+    }
+  }
 
   /** A script that runs has reported other progress than before. */
   record Progressed(long launchId, String text) implements RunnerInput {}

@@ -73,7 +73,10 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
         for (ServiceProblem reported : service.findings().reported()) {
           problems.add(state.isMaster() ? reported : reported.withoutClients());
         }
-        if (RankingRule.isFailing(service, state.goal())) {
+        CheckEvidence.Obstacle obstacle = service.findings().evidence().obstacle();
+        if (obstacle != null) {
+          problems.add(unchecked(service, obstacle));
+        } else if (RankingRule.isFailing(service, state.goal())) {
           problems.add(RankingCheck.problem(service.name()));
         } else if (service.health().failures() >= FAILING_FROM && !service.ranksOnly()) {
           problems.add(failing(service));
@@ -175,17 +178,31 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
             .ofService(service.name()));
   }
 
+  private static ServiceProblem unchecked(ServiceRun service, CheckEvidence.Obstacle obstacle) {
+    return ServiceProblem.of(
+        ProblemKind.STATUS_CANNOT_RUN
+            .of(
+                "%s/status cannot check the service: %s"
+                    .formatted(service.name(), obstacle.words()),
+                "correct that; the log there has the error. koi leaves the service running"
+                    + " meanwhile")
+            .ofService(service.name()));
+  }
+
   private static ServiceProblem hung(ServiceRun service, Running check, Duration limit) {
     return ServiceProblem.of(
         ProblemKind.STATUS_HANGING
             .of(
                 "%s/status hangs: it has not answered for more than %s s, so a failure would go unnoticed"
                     .formatted(service.name(), limit.toSeconds()),
-                "see what %s waits for; after service.status_timeout (%s s) the %s counts as failed"
+                "see what %s waits for; after service.status_timeout (%s s) the %s counts as failed%s"
                     .formatted(
                         check.script().path(),
                         check.given().toSeconds(),
-                        service.ranksOnly() ? "check" : "service"))
+                        service.ranksOnly() ? "check" : "service",
+                        service.findings().evidence().server() == null
+                            ? ""
+                            : ", if the check waits for its server or a disk"))
             .ofService(service.name()));
   }
 

@@ -28,6 +28,9 @@ public final class ScriptLines {
   /** A database's status knows of no archiver or backup that may write elsewhere (SAFETY S3). */
   static final String LOCAL_WRITES = "KOI_LOCAL_WRITES";
 
+  /** See {@link CheckEvidence}. */
+  static final String SERVER = "KOI_SERVER";
+
   /** Names the files in the folder tls that the server has loaded. */
   static final String CERTIFICATE = "KOI_CERTIFICATE";
 
@@ -53,6 +56,7 @@ public final class ScriptLines {
         || text(TimerStamps.KEYWORD, line) != null
         || text(Lack.KEYWORD, line) != null
         || text(CERTIFICATE, line) != null
+        || text(SERVER, line) != null
         || line.equals(RECHECK)
         || line.equals(FREEZABLE)
         || line.equals(LOCAL_WRITES)

@@ -20,6 +20,24 @@ final class StatusRule {
 
   private StatusRule() {}
 
+  static boolean saysRunning(int code) {
+    return code == 0 || code == MASTER || code == SLAVE || code == LIVE;
+  }
+
+  /** The check is repeated, and the last answer stands. It no longer permits a freeze (SAFETY S1). */
+  static ServiceRun unchecked(Turn turn, ServiceRun service, Endings.End end, CheckEvidence.Obstacle why) {
+    Findings last = service.findings();
+    if (why != last.evidence().obstacle()) {
+      turn.say(new RunnerReason.NotChecked(service.name(), end.outcome(), end.lastLine(), why.words()));
+    }
+    ServiceRun.Health health = service.health();
+    return service
+        .with(last.withReported(last.reported(), last.facts(), false).with(last.evidence().with(why)))
+        .with(
+            new ServiceRun.Health(
+                health.answer(), nextCheck(turn, service), health.failures(), health.passes()));
+  }
+
   /** Of a service that is started or promoted. */
   static ServiceRun answered(Turn turn, ServiceRun service, Endings.End end) {
     return switch (end.code()) {

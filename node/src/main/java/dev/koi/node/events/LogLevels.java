@@ -52,6 +52,7 @@ final class LogLevels {
       case RunnerReason.RecoversLater _, RunnerReason.Vanished _, RunnerReason.Repaired _ ->
           Level.WARN;
       case RunnerReason.CheckFailed _, RunnerReason.RankingCheckFailed _ -> Level.WARN;
+      case RunnerReason.NotChecked _ -> Level.WARN;
       case RunnerReason.SettingsChanged _, RunnerReason.RankingCheckPasses _ -> Level.INFO;
       case RunnerReason.Runs _,
           RunnerReason.Interrupted _,

@@ -99,6 +99,7 @@ final class CutStallWatch implements AutoCloseable {
       Path folder = trees.get();
       if (folder != null) {
         addSleeps(folder.resolve(group.text()).toFile(), sleeps);
+        addSleeps(new File(folder + "-guard", group.text()), sleeps);
       }
       if (waits ? sleeps.isEmpty() : !Collections.disjoint(sleeps, earlier)) {
         waits = !waits;

@@ -2,6 +2,7 @@ package dev.koi.node.metrics;
 
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.runner.ServerProcess;
 import dev.koi.core.runner.Session;
 import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Scripts;
@@ -65,6 +66,11 @@ public final class TimedScripts implements Scripts {
   @Override
   public void changed(String folder) {
     scripts.changed(folder);
+  }
+
+  @Override
+  public ServerProcess.State lookAt(long pid, Duration age) {
+    return scripts.lookAt(pid, age);
   }
 
   @Override

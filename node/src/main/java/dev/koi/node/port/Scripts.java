@@ -2,8 +2,10 @@ package dev.koi.node.port;
 
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.runner.ServerProcess;
 import dev.koi.core.runner.Session;
 import dev.koi.services.definition.Redaction;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +30,11 @@ public interface Scripts {
 
   /** A service's files may have changed, so its next checks must run the scripts, and not use a channel. */
   default void changed(String folder) {}
+
+  /** Looks at a server that has run for at least that long, and at what a check of it would need. */
+  default ServerProcess.State lookAt(long pid, Duration age) {
+    return ServerProcess.State.NOT_RUNNING;
+  }
 
   /** Asks the script's process group to end (SIGTERM). Nothing happens if it ended already. */
   void terminate(long id);

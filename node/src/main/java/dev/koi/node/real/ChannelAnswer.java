@@ -11,7 +11,7 @@ final class ChannelAnswer {
   private static final int HEARTBEAT = 255;
 
   private final Consumer<byte[]> output;
-  private byte[] tail = new byte[0];
+  private volatile byte[] tail = new byte[0];
   private boolean escaped;
 
   ChannelAnswer(Consumer<byte[]> output) {
@@ -40,7 +40,8 @@ final class ChannelAnswer {
   }
 
   Ending.Report report(Ending ending) {
+    byte[] last = tail; // a call that is cancelled asks from another thread
     return new Ending.Report(
-        ending, OutputLines.lastOf(tail, tail.length == RealScripts.TAIL_BYTES));
+        ending, OutputLines.lastOf(last, last.length == RealScripts.TAIL_BYTES));
   }
 }

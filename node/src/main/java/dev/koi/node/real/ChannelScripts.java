@@ -3,12 +3,14 @@ package dev.koi.node.real;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
+import dev.koi.core.runner.ServerProcess;
 import dev.koi.core.runner.Session;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Scripts;
 import dev.koi.services.definition.Redaction;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
@@ -18,6 +20,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,6 +54,9 @@ public final class ChannelScripts implements Scripts, AutoCloseable {
     final Launch launch;
     final Offer offer;
     int silentTicks;
+
+    /** What has been printed so far, if the call ends without its answer. */
+    Function<Ending, Ending.Report> unanswered = ending -> new Ending.Report(ending, List.of());
 
     Call(Launch launch, Offer offer) {
       this.launch = launch;
@@ -146,6 +152,7 @@ public final class ChannelScripts implements Scripts, AutoCloseable {
   private Consumer<byte[]> reader(Call call) {
     ScriptLog.Output lines = scripts.output(call.launch.label());
     ChannelAnswer answer = new ChannelAnswer(lines::add);
+    call.unanswered = answer::report;
     return bytes -> {
       if (bytes.length == 0) {
         runScriptInstead(call);
@@ -194,7 +201,7 @@ public final class ChannelScripts implements Scripts, AutoCloseable {
   private void cancel(long id, int signal) {
     Call call = calls.get(id);
     if (call != null) {
-      end(call, new Ending.Report(new Ending.Signalled(signal), List.of()), false);
+      end(call, call.unanswered.apply(new Ending.Signalled(signal)), false);
     }
   }
 
@@ -247,6 +254,11 @@ public final class ChannelScripts implements Scripts, AutoCloseable {
         }
       }
     }
+  }
+
+  @Override
+  public ServerProcess.State lookAt(long pid, Duration age) {
+    return scripts.lookAt(pid, age);
   }
 
   @Override

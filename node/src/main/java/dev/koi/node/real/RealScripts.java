@@ -3,6 +3,7 @@ package dev.koi.node.real;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
+import dev.koi.core.runner.ServerProcess;
 import dev.koi.core.runner.Session;
 import dev.koi.node.guard.Companion;
 import dev.koi.node.guard.Frame;
@@ -199,6 +200,11 @@ public final class RealScripts implements Scripts, AutoCloseable {
   @Override
   public void conceal(GroupName group, Redaction secrets) {
     scriptLog.conceal(group, secrets);
+  }
+
+  @Override
+  public ServerProcess.State lookAt(long pid, Duration age) {
+    return ServerLook.at(pid, age);
   }
 
   @Override

@@ -25,6 +25,7 @@ import dev.koi.core.replica.ReplicaRunner;
 import dev.koi.core.replica.StandbyState;
 import dev.koi.core.replication.DataRecord;
 import dev.koi.core.rollout.GroupChange;
+import dev.koi.core.runner.CheckEvidence;
 import dev.koi.core.runner.EarlyProbe;
 import dev.koi.core.runner.Ending;
 import dev.koi.core.runner.GroupAddress;
@@ -36,6 +37,7 @@ import dev.koi.core.runner.RunnerInput;
 import dev.koi.core.runner.RunnerSettings;
 import dev.koi.core.runner.RunnerState;
 import dev.koi.core.runner.RunnerStep;
+import dev.koi.core.runner.ServerProcess;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.runner.TimerStamps;
 import dev.koi.core.service.VipAddress;
@@ -604,8 +606,15 @@ final class GroupWorker implements WorkerState {
       if (shown.ending().equals(new Ending.Exited(1)) && suspension.excusesFailure(end.launch())) {
         feed(new RunnerInput.Excused(end.launch()), now);
       }
-      feed(new RunnerInput.Ended(end.launch(), shown), now);
+      feed(new RunnerInput.Ended(end.launch(), shown, serverAfter(end, now)), now);
     }
+  }
+
+  private ServerProcess.State serverAfter(Event.Ended end, Moment now) {
+    ServerProcess server = CheckEvidence.inDoubt(services, end.launch(), end.report().ending());
+    return server == null
+        ? ServerProcess.State.NOT_RUNNING
+        : launching.scripts().lookAt(server.pid(), now.since(server.since()));
   }
 
   void progressed(long launch, String printed, Moment now) {

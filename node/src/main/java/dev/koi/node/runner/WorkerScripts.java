@@ -2,8 +2,10 @@ package dev.koi.node.runner;
 
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.runner.ServerProcess;
 import dev.koi.core.runner.Session;
 import dev.koi.node.port.Scripts;
+import java.time.Duration;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -70,6 +72,11 @@ record WorkerScripts(Scripts launcher, GroupName group, long serial) implements 
   @Override
   public void changed(String folder) {
     launcher.changed(folder);
+  }
+
+  @Override
+  public ServerProcess.State lookAt(long pid, Duration age) {
+    return launcher.lookAt(pid, age);
   }
 
   @Override

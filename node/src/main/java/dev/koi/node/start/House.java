@@ -80,6 +80,7 @@ final class House implements AutoCloseable {
   private final UnixSocketServer socket;
   private final UdpDatagrams datagrams;
   private final Daemon daemon;
+  private final @Nullable Path trees;
   private final RealHandovers handovers;
   private final Measurements measurements;
   private final TimedScripts scripts;
@@ -125,6 +126,7 @@ final class House implements AutoCloseable {
       RealSockets sockets = guard == null ? null : doors.opened(new RealSockets(guard, runDir, loop));
       // Last: it ends the guards of the run before, which may still try to demote. Nothing should fail after.
       guards = guard != null && node.guards().on() ? doors.opened(guards(plan, guard, disk, from)) : null;
+      trees = guards == null ? null : guards.trees();
       Scripts launcher =
           none != null ? none : scripts(guard, runDir, guards == null ? null : guards.seats(), from);
       Scripts asked =
@@ -299,6 +301,11 @@ final class House implements AutoCloseable {
   /** Before it runs: takes over what a reload must not lose. */
   void inherit(House before) {
     daemon.inheritPeerAnswer(before.daemon.hasPeerAnswer());
+  }
+
+  /** The cgroup of the services' process trees; null if there is none. */
+  @Nullable Path trees() {
+    return trees;
   }
 
   /** The local socket, which may outlive the house. */

@@ -14,6 +14,7 @@ import dev.koi.node.port.Journal;
 import dev.koi.node.port.Journal.Level;
 import dev.koi.node.port.Reread;
 import dev.koi.node.real.ResourceWatch;
+import dev.koi.node.systemd.ProcessLimitWatch;
 import dev.koi.node.systemd.Systemd;
 import dev.koi.node.systemd.UnitBlockWatch;
 import dev.koi.wire.api.ApiJson;
@@ -131,7 +132,8 @@ final class Residence {
       throws IOException, InterruptedException {
     mailbox.open(house::post);
     onReload = house::configure;
-    try (ResourceWatch watch = resourceWatch(house, units)) {
+    try (@Nullable ProcessLimitWatch limits = ProcessLimitWatch.begin(house.trees());
+        ResourceWatch watch = resourceWatch(house, units, limits)) {
       return house.run(
           () -> {
             watch.start();
@@ -143,7 +145,8 @@ final class Residence {
     }
   }
 
-  private ResourceWatch resourceWatch(House house, @Nullable UnitBlockWatch units) {
+  private ResourceWatch resourceWatch(
+      House house, @Nullable UnitBlockWatch units, @Nullable ProcessLimitWatch limits) {
     Path binary = Path.of(System.getProperty("koi.guard", ""));
     Path guard = !outside.hosted() && Files.isRegularFile(binary) ? binary : null;
     List<Path> paths = files.paths().stream().filter(Files::isRegularFile).toList();
@@ -155,6 +158,7 @@ final class Residence {
             Stream.of(
                     files.log().findings(),
                     users.findings(),
+                    limits == null ? List.<Finding>of() : limits.findings(),
                     credentials.findings(files.current().configuration()),
                     units == null ? List.<Finding>of() : units.findings())
                 .flatMap(List::stream)

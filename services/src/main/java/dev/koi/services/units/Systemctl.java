@@ -40,6 +40,13 @@ public final class Systemctl {
         unit, systemctl.run("show", "--property=" + UnitFacts.PROPERTIES, "--", unit));
   }
 
+  /** The value of one property of the unit, or without a unit of systemd itself. */
+  public static String property(String name, String... unit) throws IOException {
+    Stream<String> show = Stream.of("show", "--value", "--property=" + name, "--");
+    return String.join(" ", run(Stream.concat(show, Stream.of(unit)).toArray(String[]::new)))
+        .strip();
+  }
+
   /** Whether the start jobs of the boot may still be waiting. */
   public static boolean isBooting() throws IOException {
     List<String> state = run("show", "--value", "--property=SystemState");

@@ -1,7 +1,7 @@
 package dev.koi.drivers.kit.contract;
 
 /** Ends an action with exit code 1. The message is the last line that the administrator sees. */
-public final class Failure extends RuntimeException {
+public sealed class Failure extends RuntimeException {
   private static final long serialVersionUID = 1;
 
   public Failure(String message) {
@@ -10,6 +10,15 @@ public final class Failure extends RuntimeException {
 
   public Failure(String message, Throwable cause) {
     super(message, cause);
+  }
+
+  /** A program that the action needs has not started, which says nothing about the server. */
+  public static final class NotStarted extends Failure {
+    private static final long serialVersionUID = 1;
+
+    public NotStarted(Failure failure) {
+      super(failure.text(), failure);
+    }
   }
 
   /** For output that a driver does not understand. It is quoted, and never guessed at. */

@@ -20,6 +20,9 @@ public final class DriverMain {
   /** A later {@code status} begins again what is not done by then. */
   private static final long BACKGROUND_MILLIS = 3000;
 
+  /** As a shell says it. koi does not hold it against a server that still runs. */
+  private static final int COULD_NOT_RUN = 126;
+
   private DriverMain() {}
 
   /** Returns the exit code. */
@@ -65,10 +68,13 @@ public final class DriverMain {
       return driver.run(call, out);
     } catch (Failure e) {
       errors.line(e.text());
+      if (!(e instanceof Failure.NotStarted)) {
+        return 1;
+      }
     } catch (RuntimeException e) {
       Arrays.stream(e.getStackTrace()).limit(12).forEach(frame -> errors.line("at " + frame));
       errors.line("The driver has a bug in " + call.action() + ": " + e);
     }
-    return 1;
+    return call.action().equals("status") && call.featureLevel() >= 7 ? COULD_NOT_RUN : 1;
   }
 }

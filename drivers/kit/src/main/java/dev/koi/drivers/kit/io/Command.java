@@ -195,7 +195,8 @@ public final class Command {
     try {
       return builder.start();
     } catch (IOException e) {
-      throw Disk.failure("run", program(), e.getCause() instanceof IOException cause ? cause : e);
+      throw new Failure.NotStarted(
+          Disk.failure("run", program(), e.getCause() instanceof IOException cause ? cause : e));
     }
   }
 

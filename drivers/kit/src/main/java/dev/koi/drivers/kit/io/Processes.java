@@ -79,6 +79,16 @@ public final class Processes {
     }
   }
 
+  /**
+   * For {@code status}, before it asks the server and after the answer. koi then leaves that
+   * process running if a check fails or hangs elsewhere. A pid that is not known yet is 0.
+   */
+  public static void nameServer(Invocation call, Output out, long server, boolean hasAnswered) {
+    if (call.featureLevel() >= 7) {
+      out.line("KOI_SERVER " + server + (hasAnswered ? " answered" : ""));
+    }
+  }
+
   public static long cpuMillis(long pid) {
     List<String> fields = Text.words(Text.afterLast(read(pid, "stat"), ") "));
     return fields.size() < 13

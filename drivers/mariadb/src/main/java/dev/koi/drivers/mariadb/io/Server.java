@@ -38,6 +38,13 @@ public record Server(Instance db) {
     return Text.isNumber(pid) && Processes.runsReplaced(Long.parseLong(pid), db.program());
   }
 
+  /** See {@link Processes#nameServer}. */
+  public void name(boolean hasAnswered) {
+    String pid = db.read(Marker.PID);
+    Processes.nameServer(
+        db.call(), db.out(), Text.isNumber(pid) ? Long.parseLong(pid) : 0, hasAnswered);
+  }
+
   /** See {@link Processes#reportFreezable}. */
   public void reportFreezable() {
     String pid = db.read(Marker.PID);

@@ -39,6 +39,7 @@ public final class Status {
       db.out().line("KOI_BACKUP none");
     }
     StatusAnswer answer = answer(db);
+    new Server(db).name(true);
     new Server(db).reportFreezable();
     db.out().report(answer.text());
     return answer.code();
@@ -46,6 +47,7 @@ public final class Status {
 
   private StatusAnswer answer(Instance db) {
     Server server = new Server(db);
+    server.name(false);
     if (!server.isRunning()) {
       return withoutServer(db, server);
     }

@@ -210,8 +210,17 @@ public final class Starter {
     Command command = new Command(pg.call(), "setsid", pg.postgres(), "-D", pg.parameters().data());
     Stream.concat(fixedSettings(restoreCommand).stream(), more.stream())
         .forEach(setting -> command.add("-c", setting));
+    Path rank = Path.of("/proc/self/oom_score_adj");
+    boolean hasUsualRank = Disk.firstLine(rank).equals("0");
+    if (hasUsualRank) {
+      command.with("PG_OOM_ADJUST_FILE", rank); // the postmaster's children return to 0
+    }
     Process process =
         command.without("PGOPTIONS").without("LC_ALL").startInto(new ServerLog(pg).output());
+    if (hasUsualRank) {
+      // As Debian's unit has it. The kernel allows that only if the daemon could lower its own.
+      Disk.tryWrite(Processes.path(process.pid(), "oom_score_adj"), "-900");
+    }
     pg.set(Marker.PID, process.pid());
     long end = Time.millis() + RECOVERY_WAIT_MILLIS;
     while (process.isAlive()) {

@@ -66,6 +66,7 @@ public final class Status {
 
   /** Returns the exit code. */
   public int run() {
+    Processes.nameServer(pg.call(), pg.out(), 0, false);
     if (!server.isReady()) {
       monitor.reset(); // its session would hold up a smart shutdown
     }
@@ -129,6 +130,7 @@ public final class Status {
   }
 
   private StatusAnswer ofRunning(Postmaster postmaster) {
+    Processes.nameServer(pg.call(), pg.out(), postmaster.pid(), false);
     conditions.checkDisk(pg.out());
     boolean managed = server.isManaged();
     if (!managed) {
@@ -154,7 +156,7 @@ public final class Status {
       return StatusAnswer.standby("recovering");
     }
     boolean syncOverridden = managed && repairSettings();
-    return ask(syncOverridden, true);
+    return ask(postmaster, syncOverridden, true);
   }
 
   /** Returns whether ALTER SYSTEM had replaced the synchronous standbys. */
@@ -184,12 +186,13 @@ public final class Status {
     return syncOverridden;
   }
 
-  private StatusAnswer ask(boolean syncOverridden, boolean mayRepeat) {
+  private StatusAnswer ask(Postmaster postmaster, boolean syncOverridden, boolean mayRepeat) {
     Configuration.ExpectedSync expected = configuration.expectedSync();
     Command.Result result = monitor.status(pg);
     if (!result.ok()) {
       return ofUnanswered(result);
     }
+    Processes.nameServer(pg.call(), pg.out(), postmaster.pid(), true);
     conditions.clear("silent");
     ServerFacts facts = ServerFacts.parse(result.out());
     if (!facts.isPrimary()) {
@@ -197,7 +200,7 @@ public final class Status {
     }
     if (mayRepeat && !expected.allows(facts.syncSetting())) {
       monitor.reset(); // `sync` may have begun between the reading of the files and the query
-      return ask(syncOverridden, false);
+      return ask(postmaster, syncOverridden, false);
     }
     new CommitCheck(pg, facts, expected).run(syncOverridden);
     return ofPrimary(facts);
