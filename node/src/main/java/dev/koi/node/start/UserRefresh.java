@@ -5,7 +5,9 @@ import dev.koi.core.problem.ProblemKind;
 import dev.koi.node.log.Words;
 import dev.koi.services.DriverFolder;
 import java.io.IOException;
+import java.io.InputStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,15 +20,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class UserRefresh {
 
-  private static final Duration INTERVAL = Duration.ofSeconds(10);
-  private static final Duration SLOW = Duration.ofSeconds(3);
-  private static final Duration LONGEST = Duration.ofMinutes(5);
-
+  private final UserLookups lookups = new UserLookups();
   private final @Nullable Path guard;
   private @Nullable Process running;
   private long began = System.nanoTime();
-  private boolean wasSlow;
-  private @Nullable String trouble;
 
   UserRefresh(@Nullable Path guard) {
     this.guard = guard;
@@ -40,18 +37,17 @@ final class UserRefresh {
   /** Begins a refresh if one is due, and does not wait for it. */
   List<Finding> findings() {
     Duration age = Duration.ofNanos(System.nanoTime() - began);
-    if (running != null && !running.isAlive()) {
-      trouble = wasSlow ? trouble : running.exitValue() == 0 ? null : "has failed";
-      running = null;
-    } else if (running != null && age.compareTo(SLOW) > 0) {
-      wasSlow = true;
-      if (age.compareTo(LONGEST) > 0) {
-        running.destroyForcibly();
+    if (running == null) {
+      if (UserLookups.isDue(age)) {
+        begin();
       }
-      trouble = "takes more than " + SLOW.toSeconds() + " s";
-    } else if (running == null && age.compareTo(INTERVAL) >= 0) {
-      begin();
+    } else if (!running.isAlive()) {
+      lookups.ended(errorOf(running));
+      running = null;
+    } else if (lookups.runsFor(age)) {
+      running.toHandle().destroyForcibly();
     }
+    String trouble = lookups.trouble();
     return trouble == null
         ? List.of()
         : List.of(
@@ -64,7 +60,7 @@ final class UserRefresh {
 
   private void begin() {
     began = System.nanoTime();
-    wasSlow = false;
+
     String folder = System.getProperty(DriverFolder.USERS);
     if (guard == null || folder == null || !Files.isDirectory(Path.of(folder))) {
       return; // no script has changed its user yet
@@ -74,10 +70,20 @@ final class UserRefresh {
       running =
           new ProcessBuilder(program, "as", "-", program, "users", folder)
               .redirectOutput(Redirect.DISCARD)
-              .redirectError(Redirect.DISCARD)
               .start();
     } catch (IOException e) {
-      trouble = "cannot begin (" + Words.of(e) + ")";
+      lookups.ended(Words.of(e));
+    }
+  }
+
+  private static @Nullable String errorOf(Process ended) {
+    try (InputStream errors = ended.getErrorStream()) {
+      String said = new String(errors.readNBytes(errors.available()), StandardCharsets.UTF_8);
+      return ended.exitValue() == 0
+          ? null
+          : said.lines().findFirst().orElse("exit code " + ended.exitValue());
+    } catch (IOException e) {
+      return Words.of(e);
     }
   }
 }
