@@ -6,6 +6,12 @@ fail() {
   exit 1
 }
 
+# A program has not started, which `timeout` says with 125 to 127. That is no verdict on the server.
+not_started() {
+  printf '%s\n' "$*" >&2
+  exit 126
+}
+
 # For `sync FILE...`, that of uutils waits for all file systems and reports no error. An older koi-guard does
 # not know `flush`, and exits with 2.
 sync() {
@@ -17,7 +23,8 @@ sync() {
 }
 
 # name_server PID [answered]: `status` calls it before it asks the server, and again after the answer. koi
-# then leaves that process running if a check fails or hangs elsewhere. A pid that is not known yet is 0.
+# then leaves that process running if a check fails or hangs elsewhere. A pid that is not known yet is 0,
+# and a service without a process of its own says `none`.
 name_server() {
   [ "${KOI_FEATURE_LEVEL:-0}" -lt 7 ] || echo "KOI_SERVER $*"
 }

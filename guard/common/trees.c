@@ -106,12 +106,23 @@ const char *tree_path(const struct cell *c, const char *tree, const char *file) 
 void make_tree(const struct seat *s) {
   char limit[32];
   bool of_guards = is_of_guards(tree_name(s));
-  mkdir(path_of(of_guards, "", "", ""), 0755);
+  mkdir(board->trees, 0755); /* also for the guards' trees: the next daemon finds them by this one */
+  if (of_guards) mkdir(guards_cgroup(""), 0755);
   bool is_new = mkdir(path_of(of_guards, s->cell->group, "", ""), 0755) == 0;
   if (is_new && read_text(path_of(of_guards, NEW_GROUP, "", "pids.max"), limit, sizeof limit) > 0) {
     write_text(tree_path(s->cell, "", "pids.max"), limit);
   }
   mkdir(tree_path(s->cell, tree_name(s), ""), 0755);
+}
+
+uint64_t refused_forks(const struct cell *c) {
+  char events[64];
+  uint64_t count = 0;
+  for (int i = 0; i < 2 && board->mode == 1; i++) {
+    read_text(path_of(false, i == 0 ? c->group : "", "", "pids.events"), events, sizeof events);
+    if (strncmp(events, "max ", 4) == 0) count += strtoull(events + 4, NULL, 10);
+  }
+  return count;
 }
 
 void lift_group_limits(void) {
@@ -135,9 +146,13 @@ void tidy(const struct cell *c, bool all) {
 
 void tidy_all(void) {
   if (board == NULL || board->mode != 1) return;
+  bool takes_down = false;
   for (int i = 1; i < CELLS; i++) {
-    if (is_name(board->cells[i].group, sizeof board->cells[i].group)) tidy(&board->cells[i], true);
+    if (!is_name(board->cells[i].group, sizeof board->cells[i].group)) continue;
+    tidy(&board->cells[i], true);
+    takes_down |= access(path_of(true, board->cells[i].group, "", ""), F_OK) == 0;
   }
+  if (takes_down) return;
   rmdir(path_of(false, NEW_GROUP, "", ""));
   rmdir(board->trees);
   rmdir(guards_cgroup("")); /* if the guards have left */

@@ -35,6 +35,9 @@ const char *tree_path(const struct cell *c, const char *tree, const char *file);
 /* All of it: the launcher of a dead daemon takes away what is empty, while the guards still demote. */
 void make_tree(const struct seat *s);
 
+/* Grows whenever a fork in the group meets the limit of processes. */
+uint64_t refused_forks(const struct cell *c);
+
 /* Before a handover: an older successor could not restart under them, and a newer one sets them again. */
 void lift_group_limits(void);
 

@@ -48,6 +48,9 @@ struct launch {
   size_t tail;       /* bytes in tails[] */
   uint64_t dropped;  /* bytes of output that found no room or exceeded the rate, and are not yet admitted */
   uint64_t paid_at;  /* when the output passed on so far is within FORWARD_RATE */
+  const struct cell *limited; /* of a status or a takedown: the group whose limit may keep it from its work */
+  uint64_t refused;  /* that group's refused forks at its start */
+  bool reserved;     /* it takes something down */
   bool ended, told;  /* its own process ended; the daemon was told */
   bool inhabited;    /* the last look saw a living process of its session */
   bool empty;        /* nobody is left of its session, for ever */
@@ -177,12 +180,31 @@ static void count_promotes(int cell, uint64_t more) {
   board->promotes[cell] = board->promotes[cell] >> 16 << 16 | more;
 }
 
+/* A shell that cannot fork exits with an ordinary code, after which R5 could confirm a demotion that has not
+   run. The 1 of a periodic status may be its verdict. */
+static bool could_not_fork(const struct launch *l) {
+  int code = WIFEXITED(l->status) ? WEXITSTATUS(l->status) : 0;
+  bool answers = code == 0 || (code >= 90 && code <= 93) || (code == 1 && !l->reserved);
+  return !answers && l->limited != NULL && refused_forks(l->limited) != l->refused;
+}
+
+static bool is_status(const struct order *order) {
+  for (char **v = order->variables; *v != NULL; v++) {
+    if (strcmp(*v, "KOI_ACTION=status") == 0) return true;
+  }
+  return false;
+}
+
 static void end_launch(pid_t pid, int status) {
   EACH(l) {
     if (l->leader != pid || l->ended) continue;
     pump(l, 1024 * 1024 / CHUNK); /* what it said before it ended; few pipes hold more */
     l->status = status;
     l->ended = true;
+    struct failure *f = &failures[l - launches];
+    if (f->step == NULL && could_not_fork(l)) {
+      *f = (struct failure){"start programs, because its group is at the limit of processes", EAGAIN};
+    }
     if (l->promotes != 0) count_promotes(l->promotes, 0);
     ended_since_look++;
   }
@@ -234,6 +256,11 @@ static void launch(uint64_t id, const struct order *order, const struct seat *se
   struct launch *l = take_place(id, reserved);
   if (l == NULL) return put_not_begun(id, "keep track of more scripts with living children", EUSERS);
   if (pipe2(ends, O_CLOEXEC) != 0) return put_not_begun(id, "make a pipe", errno);
+  if (seat->cell != NULL && seat->tree != EMERGENCY && (reserved || is_status(order))) {
+    l->limited = seat->cell;
+    l->refused = refused_forks(seat->cell);
+    l->reserved = reserved;
+  }
   if (cell != 0) count_promotes(cell, 1);
   pid_t pid = fcntl(ends[0], F_SETFL, O_NONBLOCK) == 0 ? fork_into(seat) : -1;
   if (pid == 0) become(order, ends[1], seat, &failures[l - launches]);
@@ -338,9 +365,11 @@ static void upgrade(uint64_t ticket, char *program) {
   snprintf(text, sizeof text, "%d", state);
   if (run_argument[0] != '/') errno = EINVAL; /* the folder that it is relative to was left */
   else if (written && lseek(state, 0, SEEK_SET) == 0 && setenv(state_variable, text, 1) == 0) {
+    drop_oom_protection(); /* an older program would pass it on to the services */
     execv(program, (char *[]){program, "launcher", (char *) run_argument, NULL});
   }
   const char *why = strerror(errno);
+  protect_from_oom_killer();
   unsetenv(state_variable);
   if (state >= 0) close(state);
   put('U', ticket, why, strlen(why));

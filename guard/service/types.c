@@ -70,7 +70,9 @@ int adapt_service(int count, char **words) {
 
 void name_server(pid_t pid) {
   const char *level = getenv("KOI_FEATURE_LEVEL");
-  if (level != NULL && atoi(level) >= 7) dprintf(1, "KOI_SERVER %d answered\n", (int) pid);
+  if (level == NULL || atoi(level) < 7) return;
+  if (pid > 0) dprintf(1, "KOI_SERVER %d answered\n", (int) pid);
+  else dprintf(1, "KOI_SERVER none answered\n");
 }
 
 const char *logs_command(void) {

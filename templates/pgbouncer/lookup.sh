@@ -17,8 +17,10 @@ console() {
 # Also sets `tables`.
 read_current() {
   local index
-  tables=$(console -c 'SHOW DATABASES' -c 'SHOW LISTS' -c 'SHOW CONFIG') ||
+  tables=$(console -c 'SHOW DATABASES' -c 'SHOW LISTS' -c 'SHOW CONFIG') || {
+    [[ $? != 12[567] ]] || not_started "$tables"
     fail "PgBouncer does not answer on its console. $tables"
+  }
   current=''
   for index in "${!servers[@]}"; do
     [[ $'\n'$tables == *$'\n'"postgres|${servers[index]}|"* ]] && current=$index

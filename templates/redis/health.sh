@@ -90,6 +90,7 @@ is_working() {
 
 status_without_answer() {
   [[ $answer != *BUSY\ * ]] || status_when_busy
+  ((asked_code < 125 || asked_code > 127)) || not_started "$answer"
   if ! server_runs; then
     # A master that has crashed must not be restarted in its place: the cluster decides who is current.
     [[ ${KOI_IS_PROMOTED-} == 1 ]] || exit 92

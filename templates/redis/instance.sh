@@ -39,6 +39,7 @@ read_info() {
   info=()
   set -- "$@" 'INFO server persistence replication' "${after_info[@]}"
   answer=$(ask "$@")
+  asked_code=$?
   if [[ $answer == *'AUTH failed: WRONGPASS'* || $'\n'$answer == *$'\nNOPERM '* ]] && restore_admin; then
     answer=$(ask "$@")
   fi

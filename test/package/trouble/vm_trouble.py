@@ -74,7 +74,8 @@ MACHINE = """-icount shift=0,sleep=off -rtc clock=vm -machine q35
     -drive file=disk.img,format=raw,if=virtio,cache=unsafe"""
 
 UNIT = "/sys/fs/cgroup/system.slice/koinode.service"
-JOBS = f"{UNIT}/koi-*[!d]/jobs"
+TREES = f"{UNIT}/koi-*-????????????"
+JOBS = f"{TREES}/jobs"
 MAIN_PID = "$(systemctl show -P MainPID koinode)"
 POSTMASTER = "$(head -n 1 /var/lib/postgresql/15/main/postmaster.pid)"
 SQL = "runuser -u postgres -- /usr/lib/postgresql/15/bin/psql -XqAt"
@@ -85,7 +86,7 @@ def root_with_postgresql():
     with debian.building(name) as root:
         if root:
             run("cp", "-a", debian.bootable_root(), root)
-            debian.install_stopped(root, "postgresql")
+            debian.install_stopped(root, "postgresql iproute2 procps kmod")
     return debian.CACHE / name
 
 
@@ -106,7 +107,8 @@ class GuestTroubleTest(unittest.TestCase):
         cls.vm.run(
             """cd /; ip link add eth0 type dummy; ip address add 192.0.2.1/24 dev eth0; ip link set eth0 up
             pg_ctlcluster 15 plain start
-            koi service add postgresql; koi service add vip address=192.0.2.10/24
+            koi service add postgresql sync_replicas=0 max_failover_lag=1MB
+            koi service add vip address=192.0.2.10/24
             systemctl start koinode"""
         )
         cls.await_masters()
@@ -128,8 +130,6 @@ class GuestTroubleTest(unittest.TestCase):
             f"""dpkg --install released.deb; systemctl enable shell; systemd-machine-id-setup
             systemctl mask {UNNEEDED_UNITS}; systemctl disable postgresql
             pg_createcluster 15 plain --port 5433 -- --auth trust
-            /usr/lib/postgresql/15/bin/postgres --version
-            rm -f /usr/sbin/policy-rc.d
             koi init -f /etc/koi/koi.conf --name a --address a=127.0.0.1""",
         )
         with open(root / "etc/koi/koi.conf", "a") as conf:
@@ -192,6 +192,12 @@ class GuestTroubleTest(unittest.TestCase):
         self.assertEqual("1\n", self.vm.run("systemctl show -P NRestarts koinode"))
         self.until(f"grep -qsx {LIMIT} {JOBS}/pids.max")
 
+    def test_a_demotion_that_cannot_start_its_programs_is_left_to_the_guards(self):
+        self.leak_processes()
+        self.addCleanup(self.vm.run, "rm /run/leak-processes; koi recover a -t 2m; koi elect --group jobs -t 2m")
+        self.vm.run("rm -f /run/demoted; koi demote --group jobs -t 5m")
+        self.vm.run("test -e /run/demoted && test ! -e /run/promoted")
+
     def test_a_limit_of_the_unit_leaves_koi_and_the_other_group_a_reserve(self):
         self.addCleanup(self.until, f"grep -qsx {LIMIT} {JOBS}/pids.max")
         self.addCleanup(self.vm.run, "systemctl revert koinode; systemctl daemon-reload")
@@ -201,7 +207,7 @@ class GuestTroubleTest(unittest.TestCase):
         self.assert_undisturbed()
 
     def test_a_database_whose_checks_cannot_start_is_left_running(self):
-        limit = f"$(echo {UNIT}/koi-*[!d]/default/pids.max)"
+        limit = f"$(echo {TREES}/default/pids.max)"
         self.addCleanup(self.vm.run, f"echo {LIMIT} >{limit}")
         self.vm.run(f"echo 1 >{limit}; pkill -9 -f drivers.*--resident; sleep 90")
         self.assertIn("cannot check the service: the group or the machine is at its limit", self.status())

@@ -17,11 +17,18 @@ import org.jspecify.annotations.Nullable;
  * @param server null if no status has named one since the service was started
  * @param waitedForDisk whether a disk has stalled during the check that runs
  * @param obstacle why the latest check did not count; null if it did
+ * @param doubtedVerdicts how many of the latest checks have given a verdict that did not count
  */
 public record CheckEvidence(
-    @Nullable ServerProcess server, boolean waitedForDisk, @Nullable Obstacle obstacle) {
+    @Nullable ServerProcess server,
+    boolean waitedForDisk,
+    @Nullable Obstacle obstacle,
+    int doubtedVerdicts) {
 
-  static final CheckEvidence NONE = new CheckEvidence(null, false, null);
+  /** A shortage excuses only so many in a row, because a server that leaks may have failed too. */
+  private static final int MAX_DOUBTED_VERDICTS = 10;
+
+  static final CheckEvidence NONE = new CheckEvidence(null, false, null, 0);
 
   /** Why a check has not judged its server. */
   public enum Obstacle {
@@ -64,15 +71,19 @@ public record CheckEvidence(
       ServiceRun service, Endings.End end, List<String> lines, ServerProcess.State server) {
     Phase.Answer answer = service.health().answer();
     if (StatusRule.saysRunning(end.code())
-        || (answer != Phase.Answer.READY && answer != Phase.Answer.LIVE)
-        || service.findings().evidence().waitedForDisk()) {
+        || (answer != Phase.Answer.READY && answer != Phase.Answer.LIVE)) {
       return null;
     }
+    CheckEvidence before = service.findings().evidence();
     Obstacle byOutcome = ofOutcome(service, end, FactLines.last(ScriptLines.SERVER, lines));
     // A script may blame its server for a program that it could not start. koi-guard starts none.
-    boolean doubted = byOutcome != null || !needsNoProcess(service);
+    boolean doubted =
+        byOutcome != null
+            || (!isNative(service)
+                && (!isVerdict(end) || before.doubtedVerdicts() < MAX_DOUBTED_VERDICTS));
     return switch (server) {
       case NOT_RUNNING -> null;
+      case WAITS_FOR_DISK -> before.waitedForDisk() ? null : byOutcome;
       case RUNNING -> byOutcome;
       case SHORT_OF_PROCESSES -> doubted ? Obstacle.PROCESSES : null;
       case SHORT_OF_OPEN_FILES -> doubted ? Obstacle.OPEN_FILES : null;
@@ -80,9 +91,13 @@ public record CheckEvidence(
     };
   }
 
+  private static boolean isVerdict(Endings.End end) {
+    return end.code() == 1 || end.code() == StatusRule.STOPPED;
+  }
+
   private static @Nullable Obstacle ofOutcome(
       ServiceRun service, Endings.End end, @Nullable String lastNamed) {
-    boolean hasAsked = lastNamed != null || needsNoProcess(service);
+    boolean hasAsked = lastNamed != null || isNative(service);
     boolean wasAnswered = lastNamed != null && lastNamed.endsWith(" answered");
     if (end.couldNotRun()) {
       return Obstacle.NOT_STARTED;
@@ -94,35 +109,36 @@ public record CheckEvidence(
     return hasAsked || end.code() == StatusRule.STOPPED ? null : Obstacle.ENDS_EARLY;
   }
 
-  private static boolean needsNoProcess(ServiceRun service) {
+  private static boolean isNative(ServiceRun service) {
     ServiceType type = service.spec().options().type();
     return type instanceof ServiceType.Vip || type instanceof ServiceType.Link;
   }
 
-  /** After a check that counts. One that has not learned the pid leaves the known one. */
+  /**
+   * After a check that counts. One that has not learned the pid, and prints 0, leaves the known
+   * one.
+   */
   static CheckEvidence counted(ServiceRun service, List<String> lines, Moment now) {
     ServerProcess known = service.findings().evidence().server();
-    String named = FactLines.last(ScriptLines.SERVER, lines);
-    if (needsNoProcess(service)) {
-      return of(known == null ? new ServerProcess(0, now) : known);
-    } else if (named == null) {
-      return NONE;
+    String named = isNative(service) ? "none" : FactLines.last(ScriptLines.SERVER, lines);
+    String word = named == null ? "" : named.split(" ", 2)[0];
+    if (!word.matches("none|[1-9]\\d{0,9}")) {
+      return named == null ? NONE : of(known);
     }
-    String pid = named.split(" ", 2)[0];
-    boolean isNew =
-        pid.matches("[1-9]\\d{0,9}") && (known == null || known.pid() != Long.parseLong(pid));
-    return of(isNew ? new ServerProcess(Long.parseLong(pid), now) : known);
+    long pid = word.equals("none") ? 0 : Long.parseLong(word);
+    return of(known != null && known.pid() == pid ? known : new ServerProcess(pid, now));
   }
 
   private static CheckEvidence of(@Nullable ServerProcess server) {
-    return new CheckEvidence(server, false, null);
+    return new CheckEvidence(server, false, null, 0);
   }
 
   CheckEvidence withDiskWait() {
-    return new CheckEvidence(server, true, obstacle);
+    return new CheckEvidence(server, true, obstacle, doubtedVerdicts);
   }
 
-  CheckEvidence with(Obstacle next) {
-    return new CheckEvidence(server, false, next);
+  /** After a check that does not count. */
+  CheckEvidence with(Obstacle next, Endings.End end) {
+    return new CheckEvidence(server, false, next, isVerdict(end) ? doubtedVerdicts + 1 : 0);
   }
 }

@@ -150,7 +150,7 @@ final class Rescue {
     boolean stopped = service.phase() instanceof Phase.RescueStatus status && status.stopped();
     int code = end.code();
     boolean denies = code == StatusRule.SLAVE || code == StatusRule.STOPPED;
-    if (denies || (stopped && code >= 0 && code != StatusRule.MASTER)) {
+    if (denies || (stopped && code >= 0 && code != StatusRule.MASTER && !end.couldNotRun())) {
       return turn.inhabited
           ? service.with(new Phase.Sweeping(new Phase.RescueStatus(stopped)))
           : confirmed(turn, service, stopped);

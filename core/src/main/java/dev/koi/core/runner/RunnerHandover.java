@@ -67,6 +67,7 @@ public final class RunnerHandover {
       return HandoverObstacle.busy("`" + running.action().word() + "` of " + name + " is running");
     }
     if ((service.health().failures() > 0 && !service.ranksOnly())
+        || service.findings().evidence().obstacle() != null
         || (running != null && running.fate() == Running.Fate.OVERDUE)) {
       return HandoverObstacle.busy("the last status of " + name + " has failed");
     }

@@ -29,7 +29,7 @@ public final class ScriptLines {
   static final String LOCAL_WRITES = "KOI_LOCAL_WRITES";
 
   /** See {@link CheckEvidence}. */
-  static final String SERVER = "KOI_SERVER";
+  public static final String SERVER = "KOI_SERVER";
 
   /** Names the files in the folder tls that the server has loaded. */
   static final String CERTIFICATE = "KOI_CERTIFICATE";

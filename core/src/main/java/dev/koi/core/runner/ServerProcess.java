@@ -15,6 +15,8 @@ public record ServerProcess(long pid, Moment since) {
     /** It has ended or is stopped, or nobody knows. */
     NOT_RUNNING,
     RUNNING,
+    /** One of its threads or children is in an uninterruptible sleep. */
+    WAITS_FOR_DISK,
     /** It runs, but its group or the machine has no room for further processes. */
     SHORT_OF_PROCESSES,
     SHORT_OF_OPEN_FILES,

@@ -32,7 +32,7 @@ final class StatusRule {
     }
     ServiceRun.Health health = service.health();
     return service
-        .with(last.withReported(last.reported(), last.facts(), false).with(last.evidence().with(why)))
+        .with(last.withReported(last.reported(), last.facts(), false).with(last.evidence().with(why, end)))
         .with(
             new ServiceRun.Health(
                 health.answer(), nextCheck(turn, service), health.failures(), health.passes()));

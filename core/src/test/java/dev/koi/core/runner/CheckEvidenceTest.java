@@ -8,6 +8,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.runner.ServerProcess.State;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,8 +92,34 @@ class CheckEvidenceTest {
     stage.step(new RunnerInput.DiskStalled(awaitCheck()));
 
     check(new Outcome(LATE, List.of(), State.RUNNING, ""));
+    assertThat(isPromoted()).as("the disk is not the server's").isTrue();
 
+    stage.step(new RunnerInput.DiskStalled(awaitCheck()));
+    check(new Outcome(LATE, List.of(), State.WAITS_FOR_DISK, ""));
     assertThat(isPromoted()).isFalse();
+  }
+
+  @Test
+  void aShortageDoesNotExcuseAVerdictForEver() {
+    promote(ANSWERED);
+    var verdict = new Outcome(exit(1), List.of(ASKS), State.SHORT_OF_PROCESSES, "");
+
+    for (int i = 0; i < 10; i++) {
+      check(verdict);
+    }
+    assertThat(isPromoted()).isTrue();
+
+    check(verdict);
+    assertThat(isPromoted()).isFalse();
+  }
+
+  @Test
+  void aServiceWithoutAProcessTakesPartToo() {
+    promote("KOI_SERVER none");
+
+    check(new Outcome(NO_FORK, List.of(), State.RUNNING, ""));
+
+    assertThat(isPromoted()).isTrue();
   }
 
   @Test
@@ -104,7 +131,13 @@ class CheckEvidenceTest {
 
     end(Action.STATUS, NO_FORK, List.of(), State.RUNNING);
 
-    assertThat(stage.state.releasable()).isFalse();
+    end(Action.STOP, exit(0), List.of(), State.RUNNING);
+    while (!stage.surveys.isEmpty()) {
+      stage.step(new RunnerInput.Surveyed(stage.surveys.getFirst().ticket(), Set.of()));
+    }
+    end(Action.STATUS, exit(126), List.of(), State.RUNNING);
+
+    assertThat(service().phase()).isInstanceOf(Phase.Unconfirmed.class);
   }
 
   private void promote(String line) {

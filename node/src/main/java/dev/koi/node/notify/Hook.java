@@ -4,6 +4,7 @@ import dev.koi.config.Durations;
 import dev.koi.config.text.ControlCharacters;
 import dev.koi.node.guard.Companion;
 import dev.koi.node.os.UserLocale;
+import dev.koi.services.ServiceUser;
 import dev.koi.wire.api.ApiJson;
 import dev.koi.wire.api.EventView;
 import java.io.IOException;
@@ -69,8 +70,10 @@ record Hook(Path file) implements Receiver {
 
   @Override
   public void deliver(EventView event, Duration timeout) throws IOException, InterruptedException {
+    // Without the daemon's priority and its rank for the OOM killer.
+    var command = ServiceUser.named(null).process(List.of(file.toString()), Map.of()).command();
     ProcessBuilder builder =
-        new ProcessBuilder(file.toString())
+        new ProcessBuilder(command)
             .directory(file.resolveSibling("").toFile())
             .redirectErrorStream(true);
     Map<String, String> environment = builder.environment();

@@ -3,6 +3,9 @@ package dev.koi.node.os;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The kernel's counts and limits of processes, which include threads. No limit is the largest long.
@@ -12,11 +15,29 @@ public final class ProcessCounts {
   /** With fewer than so many left, a JVM or a script with its programs may not start. */
   private static final int NEEDED = 24;
 
+  private static final Pattern OWN_UNIT =
+      Pattern.compile("\\d:(pids|):(/\\S*\\.service)(/koi-daemon)?( |$)");
+
   private ProcessCounts() {}
 
   /** A number, or a word for no limit. */
   public static long parseLimit(String text) {
     return text.matches("\\d{1,18}") ? Long.parseLong(text) : Long.MAX_VALUE;
+  }
+
+  /**
+   * The cgroup of this process's unit in the hierarchy that has the controller; null if there is
+   * none.
+   */
+  public static @Nullable Path ownUnit() {
+    Matcher line = OWN_UNIT.matcher(read(Path.of("/proc/self/cgroup")));
+    while (line.find()) {
+      Path unit = Path.of("/sys/fs/cgroup", line.group(1), line.group(2));
+      if (Files.exists(unit.resolve("pids.max"))) {
+        return unit;
+      }
+    }
+    return null;
   }
 
   /** The cgroup's own limit. */

@@ -42,6 +42,6 @@ final class ChannelAnswer {
   Ending.Report report(Ending ending) {
     byte[] last = tail; // a call that is cancelled asks from another thread
     return new Ending.Report(
-        ending, OutputLines.lastOf(last, last.length == RealScripts.TAIL_BYTES));
+        ending, OutputLines.lastOfStatus(last, last.length == RealScripts.TAIL_BYTES));
   }
 }

@@ -86,6 +86,15 @@ final class OutputLines {
     return List.copyOf(kept.reversed());
   }
 
+  /** The same for a status. If its beginning is lost, it may have named its server there. */
+  static List<String> lastOfStatus(byte[] tail, boolean begun) {
+    List<String> lines = new ArrayList<>(lastOf(tail, begun));
+    if (begun) {
+      lines.addFirst(ScriptLines.SERVER + " 0");
+    }
+    return lines;
+  }
+
   static String cut(String line) {
     return cut(line, REPORTED_CHARACTERS);
   }

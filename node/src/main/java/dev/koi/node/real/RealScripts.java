@@ -329,9 +329,15 @@ public final class RealScripts implements Scripts, AutoCloseable {
     withLaunch(id, l -> l.session = session);
   }
 
+  private synchronized boolean isStatus(long id) {
+    Launched l = launched.get(id);
+    return l != null && l.label.endsWith(" status");
+  }
+
   private void ended(long id, Ending ending, byte[] tail) {
     withLaunch(id, l -> l.lines.finish());
-    List<String> last = OutputLines.lastOf(tail, tail.length == TAIL_BYTES);
+    boolean cut = tail.length == TAIL_BYTES;
+    List<String> last = isStatus(id) ? OutputLines.lastOfStatus(tail, cut) : OutputLines.lastOf(tail, cut);
     synchronized (this) {
       Launched l = launched.get(id);
       if (l != null && l.running) {

@@ -3,16 +3,19 @@ package dev.koi.node.real;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import dev.koi.core.runner.ServerProcess.State;
+import dev.koi.node.os.DiskSleep;
 import dev.koi.node.os.ProcessCounts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Looks at a server without starting a process. None of these files waits for a disk. */
 final class ServerLook {
 
+  private static final int MOST_READ = 200;
   private static final long SPARE_FILES = 100;
   private static final long SPARE_KILOBYTES = 32 << 10;
 
@@ -31,6 +34,9 @@ final class ServerLook {
     if (pid != 0 && !runs(stat, Double.parseDouble(words("/proc/uptime", "").getFirst()), age)) {
       return State.NOT_RUNNING;
     }
+    if (pid != 0 && waitsForDisk(process)) {
+      return State.WAITS_FOR_DISK;
+    }
     String cgroup = String.join(" ", words(process + "/cgroup", "0::"));
     if (ProcessCounts.isAnyFull(Path.of("/sys/fs/cgroup" + cgroup))) {
       return State.SHORT_OF_PROCESSES;
@@ -44,6 +50,16 @@ final class ServerLook {
     return Long.parseLong(memory.getFirst()) < SPARE_KILOBYTES
         ? State.SHORT_OF_MEMORY
         : State.RUNNING;
+  }
+
+  /** Only the oldest are read, which include those that write for all. */
+  private static boolean waitsForDisk(Path process) {
+    String[] threads = process.resolve("task").toFile().list();
+    List<String> children = words(process + "/task/" + process.getFileName() + "/children", "");
+    return Stream.concat(
+            Stream.of(threads == null ? new String[0] : threads).limit(MOST_READ),
+            children.stream().limit(MOST_READ))
+        .anyMatch(each -> DiskSleep.of(Path.of("/proc", each)).isPresent());
   }
 
   /** See proc_pid_stat(5). A second is allowed for the clocks' steps. */

@@ -33,7 +33,9 @@ public final class ProcessLimitWatch implements AutoCloseable {
   private static final long INTERVAL_SECONDS = 2;
   private static final int ROUNDS_PER_QUESTION = 30;
 
-  private final Path trees;
+  /** Null without guards or without the controller in cgroup v2. */
+  private final @Nullable Path trees;
+
   private final Path unit;
   private final ScheduledExecutorService thread =
       Executors.newSingleThreadScheduledExecutor(new BackgroundThreads("koi-limits"));
@@ -51,20 +53,19 @@ public final class ProcessLimitWatch implements AutoCloseable {
    */
   private record UnitSettings(boolean liftsLimits, long usual) {}
 
-  private ProcessLimitWatch(Path trees) {
+  private ProcessLimitWatch(Path unit, @Nullable Path trees) {
+    this.unit = unit;
     this.trees = trees;
-    this.unit = trees.resolveSibling("");
   }
 
-  /** Null unless the trees are in a unit of systemd that has the controller {@code pids}. */
+  /** Null unless this process is in a unit of systemd that has the controller {@code pids}. */
   public static @Nullable ProcessLimitWatch begin(@Nullable Path trees) {
-    if (trees == null
-        || !trees.resolveSibling("").toString().endsWith(".service")
-        || !Files.exists(trees.resolveSibling("pids.max"))
-        || !Systemctl.isAvailable()) {
+    Path unit = ProcessCounts.ownUnit();
+    if (unit == null || !Systemctl.isAvailable()) {
       return null;
     }
-    ProcessLimitWatch watch = new ProcessLimitWatch(trees);
+    boolean inUnit = trees != null && unit.equals(trees.getParent());
+    ProcessLimitWatch watch = new ProcessLimitWatch(unit, inUnit ? trees : null);
     var _ =
         watch.thread.scheduleWithFixedDelay(watch::update, 0, INTERVAL_SECONDS, TimeUnit.SECONDS);
     return watch;
@@ -88,11 +89,10 @@ public final class ProcessLimitWatch implements AutoCloseable {
     }
     try {
       if (settings != null && settings.liftsLimits()) {
-        List<File> groups = groups();
-        apply(settings.usual(), groups);
-        groups.stream()
-            .filter(group -> ProcessCounts.isFull(group.toPath()))
-            .forEach(group -> found.add(reached(group)));
+        found.addAll(limit(settings.usual()));
+      } else if (trees != null && applied != null) { // an older package has replaced the unit
+        Files.writeString(trees.resolve(CONTROLLERS), "-pids");
+        applied = null;
       }
     } catch (IOException | RuntimeException e) { // the executor would drop it, and end the rounds
       applied = null;
@@ -113,16 +113,32 @@ public final class ProcessLimitWatch implements AutoCloseable {
     return new UnitSettings(lifts, ProcessCounts.parseLimit(Systemctl.property("DefaultTasksMax")));
   }
 
-  private List<File> groups() {
+  /** Without trees all share the machine's usual limit, which the unit has only lifted for them. */
+  private List<Finding> limit(long usual) throws IOException {
+    boolean hasOwnLimit = ProcessCounts.limit(unit) != ProcessLimits.NONE;
+    if (trees == null) {
+      if (!hasOwnLimit && usual != ProcessLimits.NONE) {
+        Files.writeString(unit.resolve("pids.max"), Long.toString(usual));
+      }
+      return List.of();
+    }
+    List<File> groups = groups(trees);
+    apply(trees, hasOwnLimit ? ProcessLimits.NONE : usual, groups.size());
+    return groups.stream()
+        .filter(group -> ProcessCounts.isFull(group.toPath()))
+        .map(this::reached)
+        .toList();
+  }
+
+  private static List<File> groups(Path trees) {
     File[] all =
         trees.toFile().listFiles(file -> !file.getName().equals(NEW_GROUP) && file.isDirectory());
     return all == null ? List.of() : Stream.of(all).sorted().toList();
   }
 
-  private void apply(long usual, List<File> groups) throws IOException {
+  private void apply(Path trees, long usual, int groups) throws IOException {
     long machine = ProcessCounts.lowestLimit(unit.resolveSibling(""));
-    ProcessLimits limits =
-        ProcessLimits.of(machine, ProcessCounts.limit(unit), usual, groups.size());
+    ProcessLimits limits = ProcessLimits.of(machine, ProcessCounts.limit(unit), usual, groups);
     if (limits.equals(applied) && Files.exists(trees.resolve(NEW_GROUP).resolve("pids.max"))) {
       return;
     }
@@ -133,7 +149,7 @@ public final class ProcessLimitWatch implements AutoCloseable {
     Files.writeString(trees.resolve(CONTROLLERS), "+pids");
     Files.writeString(trees.resolve(NEW_GROUP).resolve("pids.max"), Long.toString(limits.group()));
     for (File group :
-        groups()) { // again, because one may have been made before its limit was there
+        groups(trees)) { // again, because one may have been made before its limit was there
       Files.writeString(group.toPath().resolve("pids.max"), Long.toString(limits.group()));
     }
     applied = limits;

@@ -9,7 +9,9 @@ import dev.koi.drivers.kit.io.Background;
 import dev.koi.drivers.kit.io.Time;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.nio.channels.ServerSocketChannel;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -71,6 +73,9 @@ public final class DriverMain {
       if (!(e instanceof Failure.NotStarted)) {
         return 1;
       }
+    } catch (UncheckedIOException | DirectoryIteratorException e) {
+      errors.line("Cannot read or write a file in " + call.action() + ": " + e.getCause());
+      return 1;
     } catch (RuntimeException e) {
       Arrays.stream(e.getStackTrace()).limit(12).forEach(frame -> errors.line("at " + frame));
       errors.line("The driver has a bug in " + call.action() + ": " + e);

@@ -3,6 +3,7 @@ package dev.koi.drivers.mariadb.status;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.StatusAnswer;
 import dev.koi.drivers.kit.io.DiskGauge;
+import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.kit.policy.DiskLevel;
 import dev.koi.drivers.mariadb.io.ArchivedLogs;
 import dev.koi.drivers.mariadb.io.Connection;
@@ -34,6 +35,7 @@ public final class Status {
   }
 
   public int run(Instance db) {
+    Processes.nameServer(db.call(), db.out(), 0, false);
     new FormerDirectories(db).report();
     if (!Repository.isConfigured(db)) {
       db.out().line("KOI_BACKUP none");
