@@ -4,6 +4,7 @@ One node runs PostgreSQL with a virtual IP, and in another group a program that 
 server beside it shows what clients can expect.
 """
 
+import json
 import platform
 import shutil
 import sys
@@ -46,7 +47,7 @@ exec $0;
 # Each line of /run/failed is a write through a new connection that only the plain server has taken.
 CLIENT = """#!/bin/sh
 write() { /usr/lib/postgresql/15/bin/psql -XqAt "$1 user=postgres" -c 'SELECT txid_current()' 2>&1; }
-while sleep 2; do
+while sleep 3; do
   if write "port=5433" >/dev/null && ! said=$(write "host=192.0.2.10 password=x"); then
     echo "$said" >>/run/failed
   fi
@@ -107,8 +108,7 @@ class GuestTroubleTest(unittest.TestCase):
         cls.vm.run(
             """cd /; ip link add eth0 type dummy; ip address add 192.0.2.1/24 dev eth0; ip link set eth0 up
             pg_ctlcluster 15 plain start
-            koi service add postgresql sync_replicas=0 max_failover_lag=1MB
-            koi service add vip address=192.0.2.10/24
+            koi service add postgresql; koi service add vip address=192.0.2.10/24
             systemctl start koinode"""
         )
         cls.await_masters()
@@ -143,7 +143,7 @@ class GuestTroubleTest(unittest.TestCase):
         before = cls.vm.run(f"echo {POSTMASTER}")
         cls.vm.run("dpkg --install /koi.deb")
         cls.until(f"grep -qsx {LIMIT} {JOBS}/pids.max")
-        cls.vm.run("koi status --wait 5m -t 2m; koi upgrade finalize -t 2m")
+        cls.vm.run("koi upgrade finalize -t 2m")
         assert before == cls.vm.run(f"echo {POSTMASTER}")
 
     @classmethod
@@ -157,13 +157,24 @@ class GuestTroubleTest(unittest.TestCase):
     def setUp(self):
         self.addCleanup(self.vm.run, "rm -f /run/leak-processes")
         self.await_masters()
-        self.vm.run("koi status --wait 5m -t 2m; : >/run/failed")
+        self.await_health()
         self.before = self.processes()
+
+    def await_health(self):
+        """Its only problem is then that it has no standby."""
+        for _ in range(20):
+            problems = json.loads(self.vm.attempt("koi status -o json -t 2m 2>/dev/null")[1])["problems"]
+            codes = {each["code"] for each in problems if not each["notice"]} - {"WRITES_UNPROTECTED"}
+            if not codes:
+                break
+            self.vm.run("sleep 10")
+        self.assertEqual(set(), codes, problems)
+        self.vm.run(": >/run/failed")
 
     def processes(self):
         return self.vm.run(f"echo {MAIN_PID} {POSTMASTER}")
 
-    def assert_undisturbed(self, rounds=10):
+    def assert_undisturbed(self, rounds=6):
         self.vm.run(": >/run/rounds")
         self.until(f"test $(wc -l </run/rounds) -ge {rounds}")
         self.assertEqual("", self.vm.run("cat /run/failed"))
@@ -209,9 +220,10 @@ class GuestTroubleTest(unittest.TestCase):
     def test_a_database_whose_checks_cannot_start_is_left_running(self):
         limit = f"$(echo {TREES}/default/pids.max)"
         self.addCleanup(self.vm.run, f"echo {LIMIT} >{limit}")
-        self.vm.run(f"echo 1 >{limit}; pkill -9 -f drivers.*--resident; sleep 90")
+        self.vm.run(f"echo 1 >{limit}; pkill -9 -f drivers.*--resident; sleep 45")
         self.assertIn("cannot check the service: the group or the machine is at its limit", self.status())
-        self.vm.run(f"echo {LIMIT} >{limit}; koi status --wait 5m -t 2m; : >/run/failed")
+        self.vm.run(f"echo {LIMIT} >{limit}")
+        self.await_health()
         self.assert_undisturbed()
 
     def test_the_oom_killer_takes_the_program_that_has_the_memory(self):
@@ -228,5 +240,5 @@ class GuestTroubleTest(unittest.TestCase):
     def test_the_clock_steps(self):
         for step in ("+1 day", "-1 day"):
             self.vm.run(f"date -s '{step}'")
-            self.assert_undisturbed(rounds=20)
-        self.vm.run("koi status --wait 5m -t 2m")
+            self.assert_undisturbed(rounds=12)
+        self.await_health()

@@ -116,7 +116,7 @@ class PollingRunnerTest {
     Long epoch = cluster.group("default").epoch();
     assertThat(datagramsBetweenRunners(cluster)).isPositive();
 
-    assertThat(order(cluster, Request.of(Command.UPGRADE_FINALIZE)).message()).contains("level 6");
+    assertThat(order(cluster, Request.of(Command.UPGRADE_FINALIZE)).message()).contains("level 7");
     cluster.settle();
 
     assertPolling(cluster);
