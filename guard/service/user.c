@@ -10,6 +10,7 @@
 
 #include "../common/scripts.h"
 #include "accounts.h"
+#include "timers.h"
 
 static const char PREFIX[] = "KOI_ENV_";
 
@@ -40,6 +41,8 @@ void switch_user(const char *user) {
   must(setenv("USER", a->name, 1), "set USER");
   must(setenv("LOGNAME", a->name, 1), "set LOGNAME");
   must(unsetenv("KOI_USERS"), "remove a variable");
+  provide_timer_folder(a->uid, a->gid);
+  must(unsetenv("KOI_TIMER_FOLDERS"), "remove a variable");
   if (a->uid != geteuid()) {
     if (setgid(a->gid) != 0 || setgroups((size_t) a->group_count, a->groups) != 0 || setuid(a->uid) != 0) {
       refuse(user, errno == EPERM ? "only a daemon that runs as root can change the user" : strerror(errno));

@@ -19,11 +19,12 @@ readonly UNCOMPARED_SETTINGS="^(port|bind|replicaof|replica-priority|min-replica
 (master|primary)(user|auth))\$|slave|ziplist"
 
 run_checklist() {
-  local check findings last=0
+  local check findings last=0 uptime
   [[ ${info[loading]} == 0 && ${info[master_sync_in_progress]:-0} == 0 ]] || return 0
   for check in "${CHECKS[@]}"; do "$check"; done
-  [[ ! -s koi.checked ]] || read -r last <koi.checked
-  ((EPOCHSECONDS < last || EPOCHSECONDS >= last + PERIOD_SECONDS)) || return 0
+  [[ ! -s $TIMERS.checked ]] || read -r last <"$TIMERS.checked"
+  read_uptime
+  ((uptime < last || uptime >= last + PERIOD_SECONDS)) || return 0
   findings=$(for check in "${PERIODIC_CHECKS[@]}"; do "$check"; done)
   # A problem stands only while each `status` prints it, so the checks stay due until they find nothing.
   if [[ -n $findings ]]; then echo "$findings"; else record_check; fi
@@ -31,7 +32,7 @@ run_checklist() {
 
 # `status` does not wait for a stalled disk. The lock keeps a second writer from waiting beside the first.
 record_check() {
-  read -rt 1 _ < <(exec 2>/dev/null 9<. && flock --nonblock 9 && echo "$EPOCHSECONDS" >koi.checked) || :
+  read -rt 1 _ < <(exec 2>/dev/null 9<. && flock --nonblock 9 && echo "$uptime" >"$TIMERS.checked") || :
 }
 
 # restore WHAT COMMAND

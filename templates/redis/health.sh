@@ -38,21 +38,38 @@ level_5_problem() {
   if ((${KOI_FEATURE_LEVEL:-0} >= 5)); then problem "$@"; else notice "$@"; fi
 }
 
-# lasted NAME SECONDS: whether the first call was that long ago. Removing koi.since-NAME starts anew.
+# Sets `uptime`, in seconds. A step of the wall clock does not change it.
+read_uptime() {
+  IFS=. read -r uptime _ </proc/uptime
+}
+
+# A timer is a file that has the uptime as its time, so it needs no space.
+start_timer() {
+  local uptime
+  read_uptime
+  touch -d "@$uptime" "$TIMERS.since-$1"
+}
+
+# lasted NAME SECONDS: whether the first call was that long ago. `ended NAME` starts anew.
 lasted() {
-  local since
-  [[ -e koi.since-$1 ]] || : >"koi.since-$1"
-  since=$(stat -c %Y "koi.since-$1") && ((EPOCHSECONDS - since >= $2))
+  local since uptime
+  read_uptime
+  if since=$(stat -c %Y "$TIMERS.since-$1" 2>/dev/null) && ((since <= uptime)); then
+    ((uptime - since >= $2))
+  else
+    start_timer "$1"
+    return 1
+  fi
 }
 
 ended() {
-  [[ ! -e koi.since-$1 ]] || rm -f "koi.since-$1"
+  [[ ! -e $TIMERS.since-$1 ]] || rm -f "$TIMERS.since-$1"
 }
 
 # at_most_every NAME SECONDS: whether it is time for an action that must not be repeated sooner.
 at_most_every() {
-  [[ ! -e koi.since-$1 ]] || lasted "$1" "$2" || return 1
-  touch "koi.since-$1"
+  [[ ! -e $TIMERS.since-$1 ]] || lasted "$1" "$2" || return 1
+  start_timer "$1"
 }
 
 # has_setting NAME VALUE: according to the server's reply to `status`.
@@ -98,7 +115,7 @@ status_without_answer() {
     fail "The server has exited. See $REDIS_DATA/server.log."
   fi
   if is_refused; then
-    rm -f koi.refused-connections
+    rm -f "$TIMERS.refused-connections"
     critical REDIS_MAXCLIENTS "The server refuses new connections, also koi's: it has reached maxclients." \
       "Close client connections, or raise maxclients in the service's config file" \
       "and run \`koi stop $KOI_NODE\` and \`koi start $KOI_NODE\`."
@@ -188,17 +205,18 @@ give_way() {
 # refusals_grow FILE COUNT: whether a counter of refusals has grown just now. koi's own connection and write
 # may get through while those of clients do not. Removing the file leaves out the refusals so far.
 refusals_grow() {
-  local run='' count=0 grown=0
+  local run='' count=0 grown=0 uptime
+  read_uptime
   [[ ! -s $1 ]] || read -r run count grown <"$1"
   if [[ $run != "${info[run_id]}" || $count != "$2" ]]; then
-    [[ $run == "${info[run_id]}" ]] && (($2 > count)) && grown=$EPOCHSECONDS || grown=0
+    [[ $run == "${info[run_id]}" ]] && (($2 > count)) && grown=$uptime || grown=0
     { echo "${info[run_id]} $2 $grown" >"$1"; } 2>/dev/null || return 1
   fi
-  ((EPOCHSECONDS >= grown && EPOCHSECONDS - grown < REFUSAL_SECONDS))
+  ((grown > 0 && uptime >= grown && uptime - grown < REFUSAL_SECONDS))
 }
 
 check_refusals() {
-  ! refusals_grow koi.refused-connections "${info[rejected_connections]:-0}" ||
+  ! refusals_grow "$TIMERS.refused-connections" "${info[rejected_connections]:-0}" ||
     report_limit REDIS_MAXCLIENTS "The server refuses some connections: it reaches maxclients." \
       "Close client connections, or raise maxclients in the service's settings." 6
 }
@@ -208,7 +226,7 @@ check_master() {
   [[ $reply == *$'\n'MISCONF\ * ]] || ended misconf
   case $reply in
     *$'\n'OOM\ *)
-      rm -f koi.refused-writes
+      rm -f "$TIMERS.refused-writes"
       critical REDIS_MAXMEMORY "The server refuses writes: it has reached maxmemory." \
         "Delete keys, or raise maxmemory or choose a maxmemory-policy on every node."
       ;;
@@ -225,7 +243,7 @@ check_master() {
       ;;
     *probe-answered*)
       [[ $reply =~ errorstat_OOM:count=([0-9]+) ]] && count=${BASH_REMATCH[1]}
-      ! refusals_grow koi.refused-writes "$count" ||
+      ! refusals_grow "$TIMERS.refused-writes" "$count" ||
         report_limit REDIS_MAXMEMORY "The server refuses some writes: it reaches maxmemory." \
           "Delete keys, or raise maxmemory or choose a maxmemory-policy on every node." 6
       ;;
@@ -276,11 +294,11 @@ check_readiness() {
       "The replica holds more data than its maxmemory, so as master it would refuse or evict." \
       "Give maxmemory the master's value."
   fi
-  [[ ! -s koi.since-paused ]] || read -r before <koi.since-paused
+  [[ ! -s $TIMERS.since-paused ]] || read -r before <"$TIMERS.since-paused"
   if ((${info[slave_read_repl_offset]:-0} <= applied)); then
     ended paused
   elif [[ $before != "$applied" ]]; then
-    { echo "$applied" >koi.since-paused; } 2>/dev/null
+    { echo "$applied" >"$TIMERS.since-paused" && start_timer paused; } 2>/dev/null
   elif lasted paused 5; then
     problem REDIS_REPLICA_PAUSED "The server does not apply the master's writes, as after CLIENT PAUSE." \
       "Send it \`CLIENT UNPAUSE\` as the user koi."
@@ -317,7 +335,7 @@ read_status() {
     ((SECONDS < SILENCE_SECONDS)) || ask_timeout=$SILENCE_SECONDS status_without_answer
     asked=$SECONDS
   done
-  [[ ! -e koi.since-locked-out ]] || echo "KOI_REPAIRED the account koi"
+  [[ ! -e $TIMERS.since-locked-out ]] || echo "KOI_REPAIRED the account koi"
   ended locked-out
 }
 

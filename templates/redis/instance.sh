@@ -8,6 +8,9 @@ readonly DETACH='REPLICAOF 127.0.0.1 0'
 # An argument of the server, by which it is found even if its data folder was removed.
 readonly MARKER="koi:$KOI_NODE:$REDIS_DATA"
 
+# How the names of the checks' timers begin. Only under a daemon of an earlier release are they with the data.
+readonly TIMERS=${KOI_TIMERS:-.}/koi
+
 # The account koi-repair exists only to restore the account koi, which administrators use too.
 readonly ADMIN_RIGHTS='~* &* +@all' REPAIR_RIGHTS='+acl|setuser' REPLICA_RIGHTS='+psync +replconf +ping'
 
@@ -52,7 +55,7 @@ read_info() {
 # Any action may be the first to be locked out. The next `status` reports the repair.
 restore_admin() {
   [[ $(ask_user=koi-repair ask "ACL SETUSER koi on >$admin_password $ADMIN_RIGHTS") == OK ]] || return 1
-  : >koi.since-locked-out
+  : >"$TIMERS.since-locked-out"
   return 0
 }
 

@@ -26,13 +26,16 @@ class Replica:
         self.root, self.folder = folder, folder / f"it's node {number}"
         self.data, self.state = self.folder / "data", self.folder / "data.koi"
         self.service, self.variables = folder / "service", {}
-        self.folder.mkdir()
-        shutil.chown(self.folder, "postgres")
+        self.timers = folder / f"timers{number}"
+        for each in (self.folder, self.timers):
+            each.mkdir()
+            shutil.chown(each, "postgres")
 
     def spawn(self, *command, **variables):
         environment = {
             "KOI_EPOCH": "1",
             "KOI_SERVICE": "postgresql",
+            "KOI_TIMERS": self.timers,
             "POSTGRES": str(PROGRAMS / "postgres"),
             "PGDATA": str(self.data),
             "PGPORT": str(self.port),
@@ -45,6 +48,11 @@ class Replica:
         output = process.communicate(timeout=PATIENCE)[0]
         assert process.returncode == code, f"{command} on {self.name}: exit {process.returncode}\n{output}"
         return output
+
+    def age_timer(self, name):
+        """Lets a minute pass for a timer that runs."""
+        since = int((self.timers / name).read_text())
+        (self.timers / name).write_text(f"{since - 60_000}\n")
 
     def promote(self, epoch, *standbys, **variables):
         return self.run("./promote", KOI_EPOCH=epoch, **sync_variables(standbys), **variables)
@@ -76,8 +84,8 @@ class Replica:
 
         def found():
             for name in ("objects", "standby", "archive", "leftover", "machine", "configuration", "poolers"):
-                (self.state / f"{name}.since").unlink(missing_ok=True)
-            (self.state / "unlogged.since").unlink(missing_ok=True)
+                (self.timers / f"{name}.since").unlink(missing_ok=True)
+            (self.timers / "unlogged.since").unlink(missing_ok=True)
             said.append(self.status(master))
             return re.search(pattern, said[-1])
 

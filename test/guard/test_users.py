@@ -60,6 +60,17 @@ class UsersTest(unittest.TestCase):
             copy.seek(FILES_AT)
             copy.write(bytes(8))
 
+    def test_a_service_gets_a_folder_for_its_timers_unless_others_could_replace_it(self):
+        self.folder.chmod(0o755)
+        parent = self.folder / "run.timers"
+        self.variables |= {"KOI_TIMER_FOLDERS": str(parent), "KOI_GROUP": "web", "KOI_SERVICE": "db"}
+        script = ("as", "nobody", "/bin/sh", "-c", 'echo "${KOI_TIMERS-none}"')
+        timers = Path(self.run_guard(*script).strip())
+        self.assertEqual((parent, "nobody", 0o40700), (timers.parent, timers.owner(), timers.stat().st_mode))
+        self.run_guard("as", "nobody", "/bin/touch", timers / "full.since")
+        parent.chmod(0o777)
+        self.assertEqual("none\n", self.run_guard(*script))
+
     def test_a_script_asks_no_directory_and_a_refresh_does(self):
         (self.folder / "groups").write_text("4002")
         self.assertEqual("4001", self.group())

@@ -100,6 +100,14 @@ class Machine(demo.Node):
     def environment(self):
         return dict(os.environ, **self.cluster.environment, KOI_DEMO_NODE=self.name)
 
+    def timers(self, name: str) -> list[Path]:
+        """The timers of this name that the checks of the running daemon's services have."""
+        return list(Path(f"/proc/{self.process.pid}/root/run/koi.timers").glob(f"*/{name}"))
+
+    def remove_timers(self, name: str) -> None:
+        for file in self.timers(name):
+            file.unlink(missing_ok=True)
+
     def start(self):
         # The namespaces of a test do not hold back reboot(2).
         reboots = "last_resort" in self.conf.read_text(encoding="utf-8")

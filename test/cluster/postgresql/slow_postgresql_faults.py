@@ -15,7 +15,7 @@ from harness.machines import demo
 
 
 def fresh_status(replica, master):
-    (replica.state / "configuration.since").unlink(missing_ok=True)
+    (replica.timers / "configuration.since").unlink(missing_ok=True)
     code = 90 if replica is master else 91
     return replica.run("./status", code=code, KOI_MASTER=master.name, KOI_FEATURE_LEVEL=4)
 
@@ -204,7 +204,7 @@ class StanzaTest(ScriptsCase):
         self.restore(c, KOI_RESTORE_TIMELINE=2)
         self.assertEqual("1 2", c.rows())
 
-        (a.state / "repository.since").unlink()
+        (a.timers / "repository.since").unlink()
         a.await_problem(a, "has written timeline 4 .* on timeline 2")
         a.demote("move")
         a.promote(2, b)
@@ -281,7 +281,7 @@ class StanzaTest(ScriptsCase):
         for _ in range(3):
             (a.state / "archive.found").unlink()
             while not (a.state / "archive.found").exists():
-                (a.state / "archive.since").unlink(missing_ok=True)
+                (a.timers / "archive.since").unlink(missing_ok=True)
                 self.assertRegex(a.status(a), gap, "it lasts while the segment cannot be sent")
         archived.parent.chmod(0o750)
         a.await_checked(a, f"KOI_REPAIRED restored the WAL .* {segment}")

@@ -89,7 +89,7 @@ class PrepareTest(BusyCase):
         self.form(b)
         a.demote("move")
         b.status(a)
-        since = b.state / "idle.since"
+        since = b.timers / "idle.since"
         expired = " ".join(["-60000", *since.read_text().split()[1:]]) + "\n"
         for master, code in ((a, 93), (b, 91), (c, 91)):
             since.write_text(expired)

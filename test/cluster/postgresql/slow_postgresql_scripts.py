@@ -345,7 +345,7 @@ class ScriptsTest(ScriptsCase):
             a.position("monitor")
         os.kill(a.postmaster(), signal.SIGSTOP)
         self.assertRegex(a.run("./status", code=90), "KOI_PROBLEM .* not answering")
-        (a.state / "silent.since").write_text("-60000\n")
+        (a.timers / "silent.since").write_text("-60000\n")
         self.assertIn("has not answered for 60 s", a.run("./status", code=1))
         a.demote("lease-lost", 800)
         a.run("./status", code=92)

@@ -286,7 +286,7 @@ class FullDiskTest(ScriptsCase):
     def assert_stays_although_full_for_a_minute(self, master):
         self.leave_free(master, 1)  # with nothing, the checkpoint after a promotion would end the server
         master.status(master)
-        master.run("touch", "-c", "-d", "1 minute ago", master.state / "full.since")
+        master.age_timer("full.since")
         self.assertRegex(master.status(master), "KOI_PROBLEM .* The disk .* is full")
 
     def test_full_disk_prevents_neither_a_final_position_nor_a_change_of_standbys(self):
@@ -321,13 +321,13 @@ class FullDiskTest(ScriptsCase):
         a.status(a)
         self.leave_free(a, 0)
         self.assertRegex(a.status(a), "KOI_PROBLEM .* The disk .* is full")  # only for a moment so far
-        a.run("touch", "-c", "-d", "1 minute ago", a.state / "full.since")
+        a.age_timer("full.since")
         self.assertIn("giving way", a.status(a, code=93))
         a.demote("failure")
         a.run("./start")
         a.run("./status", code=93)
         # If no other node takes the group, it is a candidate again, and then stays master.
-        a.run("touch", "-d", "1 minute ago", a.state / "gave_way")
+        a.age_timer("gave_way.at")
         a.run("./status", code=91)
         b.position()
         a.promote(2, b)

@@ -118,7 +118,7 @@ class UpkeepTest(BusyCase):
         self.form_with("max_prepared_transactions = 1")
         self.elsewhere(a, "BEGIN; ALTER DATABASE postgres RENAME TO other; PREPARE TRANSACTION 'slow'")
         a.await_problem(a, "has locked the database postgres")
-        self.assertEqual("", "".join(file.read_text() for file in a.state.glob("silent.since")))
+        self.assertEqual("", "".join(file.read_text() for file in a.timers.glob("silent.since")))
 
     def test_what_an_administrator_did_is_reported_and_left_alone(self):
         a, b = self.a, self.b
@@ -150,7 +150,7 @@ class UpkeepTest(BusyCase):
         self.assertNotIn("KOI_PROBLEM", a.status(a, KOI_FEATURE_LEVEL=6))
         demo.await_that((a.data / "koi_serving").exists, PATIENCE, "the rules for clients are recorded")
         a.sql("CREATE FUNCTION pg_catalog.pg_conf_load_time(int = 0) RETURNS int RETURN 1")
-        a.run("sh", "-c", 'echo -60000 >"$PGDATA.koi/silent.since"')
+        a.run("sh", "-c", 'echo -60000 >"$KOI_TIMERS/silent.since"')
         self.assertRegex(a.status(a), "KOI_PROBLEM .CHECK_IMPOSSIBLE.* is not unique")
 
     def test_demotion_during_replay_waits_for_no_restart_point(self):

@@ -614,6 +614,7 @@ class FullDiskTest(ScriptsCase):
         for replica in (self.a, self.b):
             subprocess.run(["mount", "-t", "tmpfs", "-o", "size=16m", "tmpfs", replica.data], check=True)
             self.addCleanup(subprocess.run, ["umount", "--lazy", replica.data], check=True)
+            replica.variables["KOI_TIMERS"] = replica.service
             self.addCleanup(replica.crash)
         self.form(self.b)
 
@@ -622,7 +623,8 @@ class FullDiskTest(ScriptsCase):
             file.write(bytes(shutil.disk_usage(replica.data).free - leave))
 
     def let_a_minute_pass(self):
-        subprocess.run(["touch", "-c", "-d", "1 minute ago", self.a.data / "koi.since-full"], check=True)
+        for timer in self.a.service.glob("koi.since-full"):
+            os.utime(timer, (0, timer.stat().st_mtime - 60))
 
     def test_the_master_warns_and_gives_way_only_to_a_replica_with_room(self):
         self.fill(self.a, 512 << 10)

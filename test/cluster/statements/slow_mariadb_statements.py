@@ -48,7 +48,7 @@ class ScenarioTest(StatementScenarios, unittest.TestCase):
     def await_check(self, node):
         state, since = self.site.data(node) / ".koi", time.time()
         for file in state.glob("*.found"):
-            file.with_suffix(".since").unlink(missing_ok=True)
+            self.site[node].remove_timers(f"{file.stem}.since")
         self.eventually(lambda: (state / "login.found").stat().st_mtime > since, "the driver has checked")
         time.sleep(3)  # The next status carries the result to the leader.
 

@@ -80,7 +80,7 @@ class ScenarioTest(StatementScenarios, unittest.TestCase):
     def make_checks_due(self):
         for node in self.site.data_nodes:
             for name in ("objects", "standby", "archive", "machine", "configuration"):
-                (self.state(node) / f"{name}.since").unlink(missing_ok=True)
+                self.site[node].remove_timers(f"{name}.since")
 
     def await_check(self, node):
         """A check that cannot run is a problem from its second attempt on."""

@@ -305,10 +305,10 @@ class ScenarioTest(StatementScenarios, unittest.TestCase):
 
     def await_check(self, node):
         """The first check may have begun before the steps."""
-        checked = self.site.data(node) / "koi.checked"
+        machine = self.site[node]
         for _ in range(2):
-            checked.unlink(missing_ok=True)
-            self.eventually(checked.exists, f"the checks on {node} find nothing", 0.2)
+            machine.remove_timers("koi.checked")
+            self.eventually(lambda: machine.timers("koi.checked"), f"the checks on {node} find nothing", 0.2)
 
     def assert_replicas_agree(self):
         def content(node):

@@ -27,9 +27,14 @@ public final class DriverFolder {
   /** The system property with which a daemon names the folder of its copies of users and groups. */
   public static final String USERS = "koi.users";
 
-  /** Sets KOI_LIB and KOI_USERS in the environment of a process that is about to be started. */
+  /** Sets KOI_LIB, KOI_USERS and KOI_TIMER_FOLDERS for a process that is about to be started. */
   public static void addTo(Map<String, String> environment) {
-    environment.compute("KOI_USERS", (_, _) -> System.getProperty(USERS));
+    String users = System.getProperty(USERS);
+    environment.compute("KOI_USERS", (_, _) -> users);
+    // Beside the run folder, which only the daemon's user may enter.
+    environment.compute(
+        "KOI_TIMER_FOLDERS",
+        (_, _) -> users == null ? null : Path.of(users).normalize().getParent() + ".timers");
     Path lib = Path.of(System.getProperty("koi.guard", "")).getParent();
     if (lib == null || !Files.isDirectory(lib.resolve("drivers"))) {
       return;

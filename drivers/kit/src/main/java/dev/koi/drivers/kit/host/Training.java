@@ -44,7 +44,7 @@ final class Training {
       Locks.tryWith(file, () -> Disk.rewriteRaw(file, String.join("", Disk.tail(file, 1))));
       new Command(call, "cat", file)
           .relay(line -> Checksums.sha256().update(HexFormat.of().parseHex(line)));
-      new Conditions(folder).isDue("training", Duration.ZERO);
+      new Conditions(folder, folder).isDue("training", Duration.ZERO);
       new DiskGauge().measure(call, List.of(folder));
       Processes.userOf(folder);
       Processes.signal(call, ProcessHandle.current().pid(), "0");

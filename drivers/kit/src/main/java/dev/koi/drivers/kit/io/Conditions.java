@@ -1,60 +1,130 @@
 package dev.koi.drivers.kit.io;
 
-import static dev.koi.drivers.kit.io.DeferredWrites.FILES;
-
+import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Output;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.policy.DiskStall;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
-/** Remembers since when something is so, in files {@code NAME.since} that outlive the driver. */
-public record Conditions(Path folder) {
+/**
+ * Remembers since when something is so, by the uptime, in files that outlive the driver.
+ *
+ * @param folder the driver's folder on the data disk
+ * @param timers holds the files, and is not on that disk unless the daemon is of an earlier release
+ */
+public record Conditions(Path folder, Path timers) {
+  private static final Duration PROBE_PERIOD = Duration.ofSeconds(5);
+  private static final DeferredWrites TIMERS = new DeferredWrites(Disk::tryWrite);
 
-  /** Reports a disk that has not stored one of the files, and fails if that has lasted. */
+  /** The timers that could not be written. They last as long as this driver. */
+  private static final Map<Path, String> UNWRITTEN = new ConcurrentHashMap<>();
+
+  public static Conditions of(Invocation call, Path folder) {
+    return new Conditions(folder, Path.of(call.get("KOI_TIMERS", folder.toString())));
+  }
+
+  /** Writes to the data disk now and then. Reports a write that waits, and fails if that lasts. */
   public void checkDisk(Output out) {
-    DiskStall.judge(folder.toString(), FILES.longestWait()).ifPresent(out::finding);
+    if (isDue("probe", PROBE_PERIOD)) {
+      DeferredWrites.FILES.write(folder.resolve("disk.probe"), Time.uptime() + "\n");
+    }
+    DiskStall.judge(folder.toString(), DeferredWrites.FILES.longestWait()).ifPresent(out::finding);
   }
 
   public boolean hasLasted(String name, Duration time) {
     return hasLasted(name, time, "");
   }
 
-  /** Whether it has had this value for that long. Also true if the time cannot be stored. */
+  /** Whether it has had this value for that long. */
   public boolean hasLasted(String name, Duration time, String value) {
-    long now = Time.uptime();
-    String line = FILES.read(file(name)).strip();
-    String since = Text.before(line, " ");
-    if (Text.isNumber(since.startsWith("-") ? since.substring(1) : since)
-        && Text.after(line, " ").equals(value)
-        && Long.parseLong(since) <= now) {
-      return now - Long.parseLong(since) >= time.toMillis();
+    Optional<Duration> age = age(condition(name), value);
+    if (age.isEmpty()) {
+      begin(condition(name), value);
     }
-    return !FILES.write(file(name), (now + " " + value).strip() + "\n");
+    return age.filter(lasted -> lasted.compareTo(time) >= 0).isPresent();
   }
 
   public void clear(String name) {
-    if (!FILES.read(file(name)).isEmpty()) {
-      FILES.write(file(name), "");
-    }
+    end(condition(name));
   }
 
+  /** Ends all conditions. Events stay. */
   public void clearAll() {
-    Disk.list(folder).stream()
-        .filter(file -> Disk.name(file).endsWith(".since"))
-        .forEach(Disk::delete);
+    Stream.concat(Disk.list(timers).stream(), UNWRITTEN.keySet().stream())
+        .filter(file -> file.startsWith(timers) && Disk.name(file).endsWith(".since"))
+        .forEach(Conditions::end);
   }
 
   /** True at the first call, and then once in each period. */
   public boolean isDue(String task, Duration period) {
-    if (!FILES.read(file(task)).isEmpty() && !hasLasted(task, period)) {
-      return false;
+    boolean due = !isYounger(condition(task), period);
+    if (due) {
+      begin(condition(task), "");
     }
-    FILES.write(file(task), Time.uptime() + "\n");
-    return true;
+    return due;
   }
 
-  private Path file(String name) {
-    return folder.resolve(name + ".since");
+  public void recordEvent(String name) {
+    begin(event(name), "");
+  }
+
+  public boolean happenedWithin(String name, Duration time) {
+    return isYounger(event(name), time);
+  }
+
+  public void forgetEvent(String name) {
+    end(event(name));
+  }
+
+  private Path condition(String name) {
+    return timers.resolve(name + ".since");
+  }
+
+  private Path event(String name) {
+    return timers.resolve(name + ".at");
+  }
+
+  private static boolean isYounger(Path file, Duration time) {
+    return age(file, "").filter(age -> age.compareTo(time) < 0).isPresent();
+  }
+
+  /** Empty if the timer does not run, has another value, or is of an earlier boot. */
+  private static Optional<Duration> age(Path file, String value) {
+    String line = read(file).strip();
+    String since = Text.before(line, " ");
+    if (!Text.isNumber(since.startsWith("-") ? since.substring(1) : since)
+        || !Text.after(line, " ").equals(value)) {
+      return Optional.empty();
+    }
+    return Optional.of(Duration.ofMillis(Time.uptime() - Long.parseLong(since)))
+        .filter(age -> !age.isNegative());
+  }
+
+  private static void begin(Path file, String value) {
+    write(file, (Time.uptime() + " " + value).strip() + "\n");
+  }
+
+  private static void end(Path file) {
+    if (!read(file).isEmpty()) {
+      write(file, "");
+    }
+  }
+
+  private static String read(Path file) {
+    String unwritten = UNWRITTEN.get(file);
+    return unwritten == null ? TIMERS.read(file) : unwritten;
+  }
+
+  private static void write(Path file, String text) {
+    if (TIMERS.write(file, text)) {
+      UNWRITTEN.remove(file);
+    } else {
+      UNWRITTEN.put(file, text);
+    }
   }
 }

@@ -7,9 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -56,16 +54,5 @@ class AdaptersTest {
     Disk.deleteTree(folder.resolve("tree"));
     assertThat(folder.resolve("kept/inner")).exists();
     assertThat(folder.resolve("tree")).doesNotExist();
-  }
-
-  @Test
-  void aConditionLastsWhileItsValueStays() {
-    Conditions conditions = new Conditions(folder);
-    assertThat(
-            Stream.of("a b", "a b", "c")
-                .map(value -> conditions.hasLasted("x", Duration.ZERO, value)))
-        .containsExactly(false, true, false);
-    assertThat(new Conditions(folder.resolve("unwritable")).hasLasted("x", Duration.ofDays(1)))
-        .isTrue();
   }
 }

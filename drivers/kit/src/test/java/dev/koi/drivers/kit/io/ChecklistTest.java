@@ -29,7 +29,7 @@ class ChecklistTest {
     list.report(
         new Invocation("status", folder, Map.of("KOI_NODE", "a", "KOI_FEATURE_LEVEL", "5")),
         lines::add,
-        new Conditions(folder),
+        new Conditions(folder, folder),
         situation,
         List.of(new Checklist.Item("slots", "the slots", Duration.ofHours(1), check)));
     return String.join("\n", lines);
@@ -44,7 +44,7 @@ class ChecklistTest {
 
   private String afterACheck() {
     awaitChecks();
-    new Conditions(folder).clear("slots");
+    new Conditions(folder, folder).clear("slots");
     status("primary");
     awaitChecks();
     return status("primary");
@@ -73,9 +73,9 @@ class ChecklistTest {
     afterACheck();
     list = new Checklist();
     List<String> lines = new ArrayList<>();
-    list.repeat(lines::add, new Conditions(folder), "slots", "standby");
+    list.repeat(lines::add, new Conditions(folder, folder), "slots", "standby");
     assertThat(lines).isEmpty();
-    list.repeat(lines::add, new Conditions(folder), "slots", "primary");
+    list.repeat(lines::add, new Conditions(folder, folder), "slots", "primary");
     assertThat(lines).anyMatch(line -> line.contains("A slot is left"));
   }
 

@@ -105,7 +105,7 @@ public record Instance(Invocation call, Output out) {
   }
 
   public Conditions conditions() {
-    return new Conditions(state());
+    return Conditions.of(call, state());
   }
 
   /** Reports each new state once a second. The script's time-out ends work that stands still. */

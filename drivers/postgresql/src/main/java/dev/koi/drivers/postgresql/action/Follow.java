@@ -61,10 +61,10 @@ public final class Follow {
           RejoinPlanner.plan(survey.local(), survey.master(), supply::isArchived), survey, supply);
       pg.clear(
           Marker.UNPROTECTED,
-          Marker.GAVE_WAY,
           Marker.LOWER_LIMITS_DUE,
           Marker.UNSHARED,
           Marker.UNVERIFIED);
+      pg.conditions().forgetEvent("gave_way");
       new WalArchive(pg).archiveSpoolInBackground();
       awaitStreaming(survey.master(), supply);
       supply.finish();

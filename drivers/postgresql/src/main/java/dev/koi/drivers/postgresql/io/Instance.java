@@ -31,6 +31,9 @@ public record Instance(Invocation call, Output out) {
   Instance with(Map<String, String> variables) {
     Map<String, String> environment = new HashMap<>(call.environment());
     environment.putAll(variables);
+    if (variables.containsKey("PGDATA")) {
+      environment.remove("KOI_TIMERS"); // they belong to the service's own server
+    }
     return new Instance(new Invocation(call.action(), call.folder(), environment), out);
   }
 
@@ -114,7 +117,7 @@ public record Instance(Invocation call, Output out) {
   }
 
   public Conditions conditions() {
-    return new Conditions(state());
+    return Conditions.of(call, state());
   }
 
   public StallWatch stallWatch() {

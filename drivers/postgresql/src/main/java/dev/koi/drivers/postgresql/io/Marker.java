@@ -76,8 +76,6 @@ public enum Marker {
    * disk.
    */
   RESERVE,
-  /** Its time is when this master last gave way because of its disk. */
-  GAVE_WAY,
   /** What {@code status} asks only every 10 s. */
   FACTS,
   /** A hash of the replication role's password as the server stored it when koi last set it. */

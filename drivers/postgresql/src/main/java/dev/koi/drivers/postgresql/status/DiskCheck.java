@@ -11,7 +11,6 @@ import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.plan.Parameters;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import java.util.List;
 
 /**
  * Watches the free space, and lets a master whose disk is full give way to a standby that has room.
- * Its times are those of empty files, which need no space.
  */
 final class DiskCheck {
   /** A large sort can fill the disk for a moment. */
@@ -33,13 +31,12 @@ final class DiskCheck {
 
   private final Instance pg;
   private final DiskGauge gauge;
-  private final Path fullSince;
   private DiskLevel level = DiskLevel.FINE;
+  private boolean staysFull;
 
   DiskCheck(Instance pg, DiskGauge gauge) {
     this.pg = pg;
     this.gauge = gauge;
-    fullSince = pg.state("full.since");
   }
 
   /** Measures; the other methods use that result. */
@@ -49,11 +46,11 @@ final class DiskCheck {
     DiskGauge.Reading reading = gauge.measure(pg.call(), folders);
     level = reading.level();
     level.finding(reading.folder().toString(), pg.call().node()).ifPresent(pg.out()::finding);
-    if (level == DiskLevel.FULL && !Files.exists(fullSince)) {
-      Disk.tryWrite(
-          fullSince, ""); // without an inode for it, the disk counts as full for long enough
-    } else if (level != DiskLevel.FULL && Files.exists(fullSince)) {
-      Disk.delete(fullSince);
+    if (level == DiskLevel.FULL) {
+      staysFull = pg.conditions().hasLasted("full", FULL_LIMIT);
+    } else {
+      staysFull = false;
+      pg.conditions().clear("full");
     }
   }
 
@@ -71,7 +68,7 @@ final class DiskCheck {
   }
 
   boolean hasJustGivenWay() {
-    return !level.hasRoom() && isYounger(pg.file(Marker.GAVE_WAY), GIVING_WAY);
+    return !level.hasRoom() && pg.conditions().happenedWithin("gave_way", GIVING_WAY);
   }
 
   /**
@@ -79,10 +76,9 @@ final class DiskCheck {
    * alone.
    */
   boolean givesWay() {
-    if (level != DiskLevel.FULL
-        || isYounger(fullSince, FULL_LIMIT)
+    if (!staysFull
         || pg.has(Marker.UNPROTECTED)
-        || isYounger(pg.file(Marker.GAVE_WAY), PAUSE)) {
+        || pg.conditions().happenedWithin("gave_way", PAUSE)) {
       return false;
     }
     Command.Result standbys =
@@ -95,8 +91,7 @@ final class DiskCheck {
     if (Text.words(standbys.out()).stream().noneMatch(this::hasRoom)) {
       return false;
     }
-    Disk.tryWrite(
-        pg.file(Marker.GAVE_WAY), ""); // without an inode the server does not start again either
+    pg.conditions().recordEvent("gave_way");
     return true;
   }
 
@@ -108,9 +103,5 @@ final class DiskCheck {
         .withEnvironment("PGPASSWORD", pg.password())
         .within(2)
         .confirms("SELECT pg_stat_file('koi_room', true) IS DISTINCT FROM NULL");
-  }
-
-  private static boolean isYounger(Path file, Duration age) {
-    return System.currentTimeMillis() - Disk.modified(file) < age.toMillis();
   }
 }
