@@ -34,6 +34,7 @@ final class Armoury implements Watchman.Events {
   private final Cells cells;
   private final Seats seats;
   private final Path runDir;
+  private final RunReserve reserve;
   private final Duration budget;
   private final Consumer<GuardWord> words;
   private final Slot[] slots;
@@ -51,6 +52,8 @@ final class Armoury implements Watchman.Events {
     this.cells = cells;
     this.seats = seats;
     this.runDir = runDir;
+    this.reserve = new RunReserve(runDir);
+    reserve.refill();
     this.budget = budget;
     this.words = words;
     this.slots = Stream.iterate(0, i -> i < Cells.COUNT, i -> i + 1)
@@ -202,7 +205,7 @@ final class Armoury implements Watchman.Events {
 
   private void handOver(Slot slot, Load load) {
     try {
-      Cells.replace(runDir.resolve("arm." + slot.number), load.file());
+      reserve.replace(runDir.resolve("arm." + slot.number), load.file());
     } catch (IOException | IllegalArgumentException e) {
       refuse(slot, load.epoch(), "it cannot be handed over: " + e.getMessage());
       return;
@@ -264,6 +267,7 @@ final class Armoury implements Watchman.Events {
     }
     slot.empty();
     shareBudget();
+    reserve.refill();
     Load next = slot.next;
     slot.next = null;
     if (next != null) {

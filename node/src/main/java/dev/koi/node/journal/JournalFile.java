@@ -1,6 +1,7 @@
 package dev.koi.node.journal;
 
 import dev.koi.config.file.DurableFiles;
+import dev.koi.node.os.Preallocation;
 import dev.koi.wire.journal.MalformedNote;
 import dev.koi.wire.journal.Note;
 import dev.koi.wire.journal.NoteCodec;
@@ -22,11 +23,15 @@ import java.util.function.Consumer;
 /** A segment that is written to. */
 final class JournalFile implements AutoCloseable {
 
+  /** At least so much space is taken ahead of the records, so that failovers go on when the disk is full. */
+  static final int AHEAD_BYTES = 128 << 10;
+
   private Path file;
   private final FileChannel channel;
   private final Drive drive;
   private final long number;
   private long place;
+  private long allocated;
 
   private JournalFile(Path file, FileChannel channel, Drive drive, long number, long place) {
     this.file = file;
@@ -121,6 +126,7 @@ final class JournalFile implements AutoCloseable {
       if (found.torn()) {
         channel.truncate(found.end());
       }
+      open.allocateAhead();
       open.force(true);
       return open;
     } catch (IOException e) {
@@ -190,6 +196,14 @@ final class JournalFile implements AutoCloseable {
       throw FullDisk.told(file, e);
     }
     place += bytes.length;
+    allocateAhead();
+  }
+
+  /** If that fails, the next record tries again. */
+  private void allocateAhead() {
+    if (allocated < place + AHEAD_BYTES && Preallocation.allocate(file, place, 2L * AHEAD_BYTES)) {
+      allocated = place + 2L * AHEAD_BYTES;
+    }
   }
 
   long size() {

@@ -14,9 +14,9 @@ import java.util.SplittableRandom;
 /**
  * Room for term and vote on a disk that others have filled (SAFETY E1): a file that is good for nothing but
  * to be removed. A voter that cannot write down its vote cannot vote, and disks that fill on every machine at
- * once would leave nobody who can elect.
+ * once would leave nobody who can elect. The state file has one too, for its next copy (SAFETY R1).
  */
-final class Reserve {
+public final class Reserve {
 
   static final String NAME = "reserve";
 
@@ -26,11 +26,22 @@ final class Reserve {
   private final Path folder;
   private final Path file;
   private final Drive drive;
+  private final long size;
   private boolean held;
 
   Reserve(Path folder, Drive drive) {
+    this(folder, NAME, BYTES, drive);
+  }
+
+  /** One of this name and size, for another file than the journal. */
+  public Reserve(Path folder, String name, long size) {
+    this(folder, name, size, Drive.REAL);
+  }
+
+  private Reserve(Path folder, String name, long size, Drive drive) {
     this.folder = folder;
-    this.file = folder.resolve(NAME);
+    this.file = folder.resolve(name);
+    this.size = size;
     this.drive = drive;
   }
 
@@ -40,11 +51,11 @@ final class Reserve {
   }
 
   /** Makes it if it is not there, and if there is room. */
-  void make() throws IOException {
-    held = held || (Files.exists(file) && Files.size(file) == BYTES);
+  public void make() throws IOException {
+    held = held || (Files.exists(file) && Files.size(file) == size);
     if (!held) {
       Files.deleteIfExists(file);
-      held = fits(BYTES, aside -> Files.move(aside, file));
+      held = fits(size, aside -> Files.move(aside, file));
     }
   }
 
@@ -69,7 +80,7 @@ final class Reserve {
 
   /** False: there is no room, and nothing is left of the attempt. */
   private boolean fits(long bytes, Use use) throws IOException {
-    Path aside = file.resolveSibling(NAME + JournalFolder.ASIDE);
+    Path aside = folder.resolve(file.getFileName() + JournalFolder.ASIDE);
     try {
       fill(aside, bytes);
       use.of(aside);
@@ -107,7 +118,7 @@ final class Reserve {
    *
    * @return whether there was anything to give up
    */
-  boolean giveUp() throws IOException {
+  public boolean giveUp() throws IOException {
     held = false;
     return Files.deleteIfExists(file);
   }

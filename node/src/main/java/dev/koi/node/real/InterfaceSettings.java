@@ -1,7 +1,7 @@
 package dev.koi.node.real;
 
-import static dev.koi.node.real.Libc.call;
-import static dev.koi.node.real.Libc.link;
+import static dev.koi.node.os.Libc.call;
+import static dev.koi.node.os.Libc.link;
 import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;

@@ -1,6 +1,8 @@
 package dev.koi.node.real;
 
 import dev.koi.config.file.DurableFiles;
+import dev.koi.node.journal.FullDisk;
+import dev.koi.node.journal.Reserve;
 import dev.koi.node.port.DamagedFile;
 import dev.koi.wire.journal.Scan;
 import dev.koi.wire.journal.Segment;
@@ -38,7 +40,12 @@ final class VersionFile implements AutoCloseable {
   /** For so many more versions a new file has room: a planned move saves twice without a master. */
   private static final int ROOM_PAGES = 63;
 
+  /** Holds a new file, unless its first version is larger than its room. */
+  private static final int RESERVE_BYTES = 2 * (ROOM_PAGES + 1) * PAGE_BYTES;
+
   private final Path path;
+  private final Path folder;
+  private final Reserve reserve;
 
   /** Null: the file is made anew with the next version. */
   private @Nullable FileChannel channel;
@@ -55,6 +62,8 @@ final class VersionFile implements AutoCloseable {
 
   VersionFile(Path path) {
     this.path = path;
+    this.folder = path.toAbsolutePath().resolveSibling("");
+    this.reserve = new Reserve(folder, path.getFileName() + ".reserve", RESERVE_BYTES);
   }
 
   /**
@@ -69,6 +78,7 @@ final class VersionFile implements AutoCloseable {
         begin(version);
       }
       saved = version;
+      reserve.make();
     } catch (IOException e) {
       close();
       throw e;
@@ -110,11 +120,24 @@ final class VersionFile implements AutoCloseable {
     byte[] record = record(version);
     int end = head.length + record.length;
     ByteBuffer file = ByteBuffer.allocate(end + ROOM_PAGES * PAGE_BYTES).put(head).put(record);
-    DurableFiles.writeOwn(path, file.array());
+    replace(file.array());
     channel = FileChannel.open(path, StandardOpenOption.WRITE);
     key = key();
     place = end;
     length = file.capacity();
+  }
+
+  /** On a full disk the new file takes the reserve's space, and the old file's becomes the next reserve. */
+  private void replace(byte[] content) throws IOException {
+    try {
+      DurableFiles.writeOwn(path, content);
+    } catch (IOException e) {
+      if (!(FullDisk.told(path, e) instanceof FullDisk) || !reserve.giveUp()) {
+        throw e;
+      }
+      DurableFiles.sync(folder); // until then its blocks may not be free
+      DurableFiles.writeOwn(path, content);
+    }
   }
 
   /** As it is written at this place: up to the end of a page. */

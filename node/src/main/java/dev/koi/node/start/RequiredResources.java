@@ -146,6 +146,14 @@ final class RequiredResources {
               true,
               "a guard or launcher that starts again would not see the lease",
               next));
+      all.add(
+          new Resource(
+              "The run folder",
+              folder,
+              Requirement.WRITABLE,
+              true,
+              "this node may be unable to become master",
+              "free space there, or make it writable; it is checked again by itself"));
     }
   }
 }

@@ -1,4 +1,4 @@
-package dev.koi.node.real;
+package dev.koi.node.os;
 
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -6,14 +6,15 @@ import java.lang.invoke.MethodHandle;
 
 /** Links and calls functions of libc. Each takes a segment for errno as its first argument. */
 @SuppressWarnings("restricted")
-final class Libc {
-  interface Downcall {
+public final class Libc {
+  /** A call of a linked function. */
+  public interface Downcall {
     long run() throws Throwable;
   }
 
   private Libc() {}
 
-  static long call(Downcall downcall) {
+  public static long call(Downcall downcall) {
     try {
       return downcall.run();
     } catch (RuntimeException | Error e) {
@@ -23,7 +24,7 @@ final class Libc {
     }
   }
 
-  static MethodHandle link(String name, FunctionDescriptor descriptor) {
+  public static MethodHandle link(String name, FunctionDescriptor descriptor) {
     Linker linker = Linker.nativeLinker();
     return linker.downcallHandle(
         linker.defaultLookup().findOrThrow(name),
