@@ -36,8 +36,8 @@ final class NodeWords {
       case NodeReason.StateUnsaved s ->
           "the state cannot be saved, so this node cannot become master: " + s.why();
       case NodeReason.StoreFull f ->
-          "the disk of the store is full: " + f.why() + "\nnext: free disk space; koi checks again every "
-              + time(f.looksEach());
+          "the disk of the store is full or read-only: " + f.why()
+              + "\nnext: free disk space, or repair the disk; koi checks again every " + time(f.looksEach());
       case NodeReason.StoreTroubled t -> t.what() + "; " + t.next();
       case NodeReason.StoreUsable _ -> "the store in etcd works again";
       case NodeReason.RoomAgain _ -> "the store has disk space again: this elector resumes";

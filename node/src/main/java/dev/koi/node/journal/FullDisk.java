@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * There is no room for what was to be written. All that was safe before still is, so the member may come
- * back as the voter that it was, once there is room (SAFETY E1).
+ * back as the voter that it was, once there is room (SAFETY E1). A read-only disk counts as one without
+ * room: it too refuses a write before it changes anything.
  *
  * <p>How it is recognised. Java shows no errno: what is left of it are the words of {@code strerror}, as
  * the message of an IOException of a channel, or as the reason of a FileSystemException. They are compared
@@ -30,7 +31,9 @@ public final class FullDisk extends IOException {
 
   private static final long serialVersionUID = 1;
 
+  private static final int EPERM = 1;
   private static final int ENOSPC = 28;
+  private static final int EROFS = 30;
   private static final int EDQUOT = 122;
   private static final int LONGEST = 1024;
 
@@ -45,7 +48,9 @@ public final class FullDisk extends IOException {
     }
     String why = e instanceof FileSystemException f ? f.getReason() : e.getMessage();
     String what = file + ": " + (why == null ? e.toString() : why);
-    return why != null && isFull(why) ? new FullDisk(what, e) : new IOException(what, e);
+    return why != null && (isFull(why) || isReadOnly(why))
+        ? new FullDisk(what, e)
+        : new IOException(what, e);
   }
 
   static boolean isFull(String words) {
@@ -53,6 +58,10 @@ public final class FullDisk extends IOException {
         || words.equals("Disk quota exceeded")
         || words.equals(words(ENOSPC))
         || words.equals(words(EDQUOT));
+  }
+
+  private static boolean isReadOnly(String words) {
+    return words.equals(words(EROFS)) || words.equals(words(EPERM));
   }
 
   /** What this process calls an error. */

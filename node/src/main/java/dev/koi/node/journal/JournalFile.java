@@ -120,7 +120,12 @@ final class JournalFile implements AutoCloseable {
    */
   static JournalFile append(Path file, long number, Found found, Drive drive)
       throws IOException {
-    FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE);
+    FileChannel channel;
+    try {
+      channel = FileChannel.open(file, StandardOpenOption.WRITE);
+    } catch (IOException e) {
+      throw FullDisk.told(file, e);
+    }
     JournalFile open = new JournalFile(file, channel, drive, number, found.end());
     try {
       if (found.torn()) {

@@ -120,6 +120,10 @@ public final class Reserve {
    */
   public boolean giveUp() throws IOException {
     held = false;
-    return Files.deleteIfExists(file);
+    try {
+      return Files.deleteIfExists(file);
+    } catch (IOException e) {
+      throw FullDisk.told(file, e);
+    }
   }
 }

@@ -276,6 +276,20 @@ class FullDiskTest {
   }
 
   @Test
+  void aDiskThatRefusesAWriteAsReadOnlyLeavesTheJournalSound() throws Exception {
+    begin(entries(1, 2));
+    try (JournalFolder journal = JournalFolder.open(folder, drive)) {
+      drive.leave(0);
+      drive.refusal = FullDisk.words(30);
+      assertThatThrownBy(() -> journal.write(List.of(new Write.Append(entries(3, 3)))))
+          .isInstanceOf(FullDisk.class);
+    }
+    try (JournalFolder again = JournalFolder.open(folder, drive)) {
+      assertThat(again.stored().entries()).isEqualTo(entries(1, 2));
+    }
+  }
+
+  @Test
   void aMarkWithoutAReasonIsEnough() throws Exception {
     begin(entries(1, 2));
     Files.createFile(folder.resolve(FailedMark.NAME));

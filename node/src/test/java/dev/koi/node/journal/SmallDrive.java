@@ -20,6 +20,9 @@ final class SmallDrive implements Drive {
   /** When a flush fails. */
   String says = "Input/output error";
 
+  /** When a write finds no room. */
+  String refusal = "No space left on device";
+
   SmallDrive(Path folder) {
     this.folder = folder;
   }
@@ -44,7 +47,7 @@ final class SmallDrive implements Drive {
     long within = Math.max(0, channel.size() - at); // takes no more room than there is
     long most = Math.min(bytes.remaining(), within + Math.max(0, room - used()));
     if (most == 0 && bytes.hasRemaining()) {
-      throw new IOException("No space left on device");
+      throw new IOException(refusal);
     }
     ByteBuffer some = bytes.slice(bytes.position(), (int) most);
     int written = channel.write(some, at);

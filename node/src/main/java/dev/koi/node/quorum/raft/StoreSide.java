@@ -386,7 +386,7 @@ public final class StoreSide implements Backend {
       member = null;
       stopped.failed(word.ticket(), word.why(), now); // whoever waits is told
     }
-    failure = "the disk of the store is full: " + word.why();
+    failure = "the disk of the store is full or read-only: " + word.why();
     looks = now.plus(LOOKS_EACH);
   }
 
