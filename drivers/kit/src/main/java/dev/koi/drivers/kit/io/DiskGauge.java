@@ -5,9 +5,9 @@ import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.policy.DiskLevel;
 import java.io.File;
 import java.nio.file.Path;
-import java.util.HashSet;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Set;
+import java.util.Map;
 
 /**
  * Measures free space. Java cannot count inodes, so {@code stat} is asked for those, and less
@@ -19,39 +19,38 @@ public final class DiskGauge {
   /** The level of the fullest file system, and a folder on it. */
   public record Reading(DiskLevel level, Path folder) {}
 
-  private final Set<String> withoutInodes = new HashSet<>();
+  private final Map<String, DiskLevel> byInodes = new HashMap<>();
   private long nextCount = Long.MIN_VALUE;
 
   public synchronized Reading measure(Invocation call, List<Path> folders) {
-    if (Time.millis() >= nextCount || !withoutInodes.isEmpty()) {
+    if (Time.millis() >= nextCount || byInodes.values().stream().anyMatch(each -> !each.hasRoom())) {
       nextCount = Time.millis() + INODE_PERIOD_MILLIS;
       countInodes(call, folders);
     }
     Reading worst = new Reading(DiskLevel.FINE, folders.getFirst());
     for (Path folder : folders) {
       File file = folder.toFile();
-      DiskLevel level =
-          DiskLevel.of(
-              file.getUsableSpace(),
-              file.getTotalSpace(),
-              withoutInodes.contains(folder.toString()));
-      if (level.isWorseThan(worst.level)) {
-        worst = new Reading(level, folder);
+      for (DiskLevel level :
+          List.of(
+              DiskLevel.of(file.getUsableSpace(), file.getTotalSpace()),
+              byInodes.getOrDefault(folder.toString(), DiskLevel.FINE))) {
+        if (level.isWorseThan(worst.level)) {
+          worst = new Reading(level, folder);
+        }
       }
     }
     return worst;
   }
 
   private void countInodes(Invocation call, List<Path> folders) {
-    withoutInodes.clear();
+    byInodes.clear();
     for (String line :
         Text.lines(new Command(call, "stat", "-f", "-c", "%d %c %n").addAll(folders).run().out())) {
       String[] fields = line.split(" ", 3);
       if (fields.length == 3
           && Text.isNumber(fields[0])
-          && Long.parseLong(fields[0]) < 16
           && !fields[1].equals("0")) {
-        withoutInodes.add(fields[2]);
+        byInodes.put(fields[2], DiskLevel.ofInodes(Long.parseLong(fields[0])));
       }
     }
   }

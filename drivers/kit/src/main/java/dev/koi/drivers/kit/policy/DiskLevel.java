@@ -11,19 +11,23 @@ public enum DiskLevel {
   FULL;
 
   /** Most limits need both a small share and a small amount, to suit disks of all sizes. */
-  public static DiskLevel of(long freeBytes, long totalBytes, boolean lacksInodes) {
+  public static DiskLevel of(long freeBytes, long totalBytes) {
     if (totalBytes <= 0) {
       return FINE; // it does not exist, or has no limit
     }
     long megabytes = freeBytes >> 20;
     double share = (double) freeBytes / totalBytes;
-    if (megabytes < 16 || lacksInodes) {
+    if (megabytes < 16) {
       return FULL;
     }
     if (megabytes < 64 || (share < 0.05 && megabytes < 2048)) {
       return CRITICAL;
     }
     return share < 0.15 && megabytes < 20480 ? LOW : FINE;
+  }
+
+  public static DiskLevel ofInodes(long free) {
+    return free < 16 ? FULL : free < 128 ? CRITICAL : FINE;
   }
 
   public boolean isWorseThan(DiskLevel other) {

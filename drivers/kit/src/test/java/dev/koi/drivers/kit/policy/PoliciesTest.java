@@ -15,19 +15,24 @@ class PoliciesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "15, 20, false, FULL",
-    "900, 1000, true, FULL",
-    "63, 100, false, CRITICAL",
-    "2047, 50000, false, CRITICAL",
-    "2048, 50000, false, LOW",
-    "149, 1000, false, LOW",
-    "150, 1000, false, FINE",
-    "20480, 9000000, false, FINE",
-    "0, 0, false, FINE"
+    "15, 20, FULL",
+    "63, 100, CRITICAL",
+    "2047, 50000, CRITICAL",
+    "2048, 50000, LOW",
+    "149, 1000, LOW",
+    "150, 1000, FINE",
+    "20480, 9000000, FINE",
+    "0, 0, FINE"
   })
-  void diskLevel(long freeMegabytes, long totalMegabytes, boolean lacksInodes, DiskLevel level) {
-    assertThat(DiskLevel.of(freeMegabytes << 20, totalMegabytes << 20, lacksInodes))
+  void diskLevel(long freeMegabytes, long totalMegabytes, DiskLevel level) {
+    assertThat(DiskLevel.of(freeMegabytes << 20, totalMegabytes << 20))
         .isEqualTo(level);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"15, FULL", "16, CRITICAL", "127, CRITICAL", "128, FINE"})
+  void diskLevelByInodes(long free, DiskLevel level) {
+    assertThat(DiskLevel.ofInodes(free)).isEqualTo(level);
   }
 
   @Test

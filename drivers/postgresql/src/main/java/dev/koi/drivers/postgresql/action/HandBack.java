@@ -10,6 +10,7 @@ import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.IssuedCertificate;
 import dev.koi.drivers.postgresql.io.Marker;
+import dev.koi.drivers.postgresql.io.Reserve;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.SizedMemory;
 import dev.koi.drivers.postgresql.io.WalArchive;
@@ -97,7 +98,8 @@ public final class HandBack {
   private void removeSettings() {
     Disk.delete(configuration.dropIn());
     configuration.removeOverrides();
-    pg.clear(Marker.PINNED, Marker.RESERVE);
+    pg.clear(Marker.PINNED);
+    new Reserve(pg).release();
   }
 
   private void keepSettings() {

@@ -21,6 +21,7 @@ import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.RecoveryWatch;
 import dev.koi.drivers.postgresql.io.ReplicationRole;
 import dev.koi.drivers.postgresql.io.Repository;
+import dev.koi.drivers.postgresql.io.Reserve;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.ServerLog;
 import dev.koi.drivers.postgresql.io.Staging;
@@ -53,7 +54,7 @@ public final class Promote {
 
   public void run() {
     prepareServer();
-    pg.clear(Marker.RESERVE);
+    new Reserve(pg).release();
     Sync sync = new Sync(pg);
     Standbys standbys = sync.request();
     new Configuration(pg).writeRole(standbys);

@@ -165,7 +165,7 @@ public record Instance(Invocation call, Output out) {
   /** Writes a file that must be written on a full disk too. */
   public void writeUsingReserve(Path file, String text) {
     if (!Disk.tryWrite(file, text)) {
-      clear(Marker.RESERVE);
+      new Reserve(this).release();
       Disk.write(file, text);
     }
   }

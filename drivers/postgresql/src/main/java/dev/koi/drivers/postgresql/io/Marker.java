@@ -71,11 +71,6 @@ public enum Marker {
   PEERS,
   /** The same for the nodes of the poolers that name this database. */
   POOLER_NODES,
-  /**
-   * Space that a start, a promotion or a change of the role frees, so that they work on a full
-   * disk.
-   */
-  RESERVE,
   /** What {@code status} asks only every 10 s. */
   FACTS,
   /** A hash of the replication role's password as the server stored it when koi last set it. */

@@ -80,7 +80,7 @@ public final class Starter {
   public void start(String conninfo, String restoreCommand) {
     new Installation(pg).requireMatch();
     server.stopNow();
-    pg.clear(Marker.RESERVE);
+    new Reserve(pg).release();
     refusePendingRestore();
     removeStaleLocks();
     new SizedMemory(pg).write();

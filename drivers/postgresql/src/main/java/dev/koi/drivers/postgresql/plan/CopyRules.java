@@ -81,6 +81,6 @@ public final class CopyRules {
   /** Whether production's disk would not be nearly full after so much more. */
   public static boolean fits(long megabytes, long freeMegabytes, long totalBytes) {
     return freeMegabytes > megabytes
-        && DiskLevel.of((freeMegabytes - megabytes) << 20, totalBytes, false).hasRoom();
+        && DiskLevel.of((freeMegabytes - megabytes) << 20, totalBytes).hasRoom();
   }
 }

@@ -9,6 +9,7 @@ import dev.koi.drivers.postgresql.facts.ServerFacts;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.Psql;
+import dev.koi.drivers.postgresql.io.Reserve;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.plan.Parameters;
 import java.nio.file.Path;
@@ -56,9 +57,8 @@ final class DiskCheck {
 
   /** Keeps space in reserve, and shows the master whether this standby has room. */
   void prepareForFailover(ServerFacts facts) {
-    if (level == DiskLevel.FINE && !pg.has(Marker.RESERVE)) {
-      pg.set(Marker.RESERVE); // it stays empty where the file system cannot allocate
-      new Command(pg.call(), "fallocate", "-l", "48MiB", pg.file(Marker.RESERVE)).run();
+    if (level == DiskLevel.FINE) {
+      new Reserve(pg).keep();
     }
     if (facts.state() != ServerFacts.State.STREAMING || !level.hasRoom()) {
       pg.clear(Marker.KOI_ROOM);
