@@ -24,11 +24,11 @@ def mounted(option: str, source: Path, target: Path) -> Iterator[Path]:
         subprocess.run(["umount", "--lazy", target], check=True)
 
 
-def new(image: Path, target: Path, size: str) -> contextlib.AbstractContextManager[Path]:
-    """A context in which a new file system is mounted."""
+def new(image: Path, target: Path, size: str, *options: str) -> contextlib.AbstractContextManager[Path]:
+    """A context in which a new file system is mounted. The options are those of mkfs.ext4."""
     target.mkdir()
     image.touch()
-    subprocess.run(["mkfs.ext4", "-q", "-E", "assume_storage_prezeroed=1", image, size], check=True)
+    subprocess.run(["mkfs.ext4", "-q", "-E", "assume_storage_prezeroed=1", *options, image, size], check=True)
     return mounted("loop", image, target)
 
 
