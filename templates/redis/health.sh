@@ -43,32 +43,43 @@ read_uptime() {
   IFS=. read -r uptime _ </proc/uptime
 }
 
-# A timer is a file that has the uptime as its time, so it needs no space.
+# A timer is a file that has the uptime as its time, so it needs no space. It is with the data only if its
+# own folder cannot be written.
 start_timer() {
   local uptime
   read_uptime
-  touch -d "@$uptime" "$TIMERS.since-$1"
+  touch -d "@$uptime" "$TIMERS.since-$1" 2>/dev/null || touch -d "@$uptime" "koi.since-$1"
+}
+
+# read_timer NAME: sets `age`, in seconds. Fails if it does not run, or is of an earlier boot.
+read_timer() {
+  local file since uptime
+  read_uptime
+  for file in "koi.since-$1" "$TIMERS.since-$1"; do
+    if [[ -e $file ]] && since=$(stat -c %Y "$file") && ((since <= uptime)); then
+      age=$((uptime - since))
+      return 0
+    fi
+  done
+  return 1
 }
 
 # lasted NAME SECONDS: whether the first call was that long ago. `ended NAME` starts anew.
 lasted() {
-  local since uptime
-  read_uptime
-  if since=$(stat -c %Y "$TIMERS.since-$1" 2>/dev/null) && ((since <= uptime)); then
-    ((uptime - since >= $2))
-  else
-    start_timer "$1"
-    return 1
-  fi
+  local age
+  read_timer "$1" || { start_timer "$1"; return 1; }
+  ((age >= $2))
 }
 
 ended() {
-  [[ ! -e $TIMERS.since-$1 ]] || rm -f "$TIMERS.since-$1"
+  [[ ! -e $TIMERS.since-$1 && ! -e koi.since-$1 ]] || rm -f "$TIMERS.since-$1" "koi.since-$1"
 }
 
 # at_most_every NAME SECONDS: whether it is time for an action that must not be repeated sooner.
 at_most_every() {
-  [[ ! -e $TIMERS.since-$1 ]] || lasted "$1" "$2" || return 1
+  local age
+  ! read_timer "$1" || ((age >= $2)) || return 1
+  ended "$1"
   start_timer "$1"
 }
 

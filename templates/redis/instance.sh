@@ -8,7 +8,7 @@ readonly DETACH='REPLICAOF 127.0.0.1 0'
 # An argument of the server, by which it is found even if its data folder was removed.
 readonly MARKER="koi:$KOI_NODE:$REDIS_DATA"
 
-# How the names of the checks' timers begin. Only under a daemon of an earlier release are they with the data.
+# How the names of the checks' timers begin. Under a daemon of an earlier release they are with the data.
 readonly TIMERS=${KOI_TIMERS:-.}/koi
 
 # The account koi-repair exists only to restore the account koi, which administrators use too.

@@ -37,7 +37,8 @@ final class NodeWords {
           "the state cannot be saved, so this node cannot become master: " + s.why();
       case NodeReason.StoreFull f ->
           "the disk of the store is full or read-only: " + f.why()
-              + "\nnext: free disk space, or repair the disk; koi checks again every " + time(f.looksEach());
+              + "\nnext: free disk space, or make it writable; koi checks again every " + time(f.looksEach())
+              + ". If dmesg shows errors of the file system, repair it and remove the folder store";
       case NodeReason.StoreTroubled t -> t.what() + "; " + t.next();
       case NodeReason.StoreUsable _ -> "the store in etcd works again";
       case NodeReason.RoomAgain _ -> "the store has disk space again: this elector resumes";

@@ -31,7 +31,7 @@ final class JournalFile implements AutoCloseable {
   private final Drive drive;
   private final long number;
   private long place;
-  private long allocated;
+  private long nextAllocation;
 
   private JournalFile(Path file, FileChannel channel, Drive drive, long number, long place) {
     this.file = file;
@@ -129,7 +129,7 @@ final class JournalFile implements AutoCloseable {
     JournalFile open = new JournalFile(file, channel, drive, number, found.end());
     try {
       if (found.torn()) {
-        channel.truncate(found.end());
+        open.cutOffTail();
       }
       open.allocateAhead();
       open.force(true);
@@ -204,10 +204,19 @@ final class JournalFile implements AutoCloseable {
     allocateAhead();
   }
 
-  /** If that fails, the next record tries again. */
+  private void cutOffTail() throws IOException {
+    try {
+      channel.truncate(place);
+    } catch (IOException e) {
+      throw FullDisk.told(file, e);
+    }
+  }
+
+  /** After a failure it does not try at each record, because some file systems can never do it. */
   private void allocateAhead() {
-    if (allocated < place + AHEAD_BYTES && Preallocation.allocate(file, place, 2L * AHEAD_BYTES)) {
-      allocated = place + 2L * AHEAD_BYTES;
+    if (place >= nextAllocation) {
+      boolean allocated = Preallocation.allocate(file, place, 2L * AHEAD_BYTES);
+      nextAllocation = place + (allocated ? AHEAD_BYTES : AHEAD_BYTES / 16);
     }
   }
 

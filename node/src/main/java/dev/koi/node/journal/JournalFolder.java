@@ -132,7 +132,7 @@ public final class JournalFolder implements AutoCloseable {
     try {
       if (last.number() < found.current().getLast().number()) {
         // There was no time, or no room, for its head: so nothing was ever safe in it.
-        Files.delete(found.current().getLast().file());
+        delete(found.current().getLast().file());
       }
       number = last.number();
       file = JournalFile.append(last.file(), number, end, drive);
@@ -332,13 +332,21 @@ public final class JournalFolder implements AutoCloseable {
   /** What a crash, or a base of later, left behind. That it goes need not be safe. */
   private void removeUnused(Segments found) throws IOException {
     for (Path old : found.unused()) {
-      Files.delete(old);
+      delete(old);
     }
     Path kept = SnapshotFile.of(folder, replay.head());
     for (Path path : snapshots(folder)) {
       if (!path.equals(kept)) {
-        Files.delete(path);
+        delete(path);
       }
+    }
+  }
+
+  private static void delete(Path path) throws IOException {
+    try {
+      Files.delete(path);
+    } catch (IOException e) {
+      throw FullDisk.told(path, e);
     }
   }
 

@@ -50,6 +50,16 @@ public final class Reserve {
     return held;
   }
 
+  /** Whether it is not held, and the file system does not deny that there is room for it. */
+  public boolean mayFit() {
+    return !held && mayHaveRoomFor(size);
+  }
+
+  private boolean mayHaveRoomFor(long bytes) {
+    File disk = folder.toFile();
+    return disk.getTotalSpace() == 0 || disk.getFreeSpace() >= bytes; // a tmpfs without a limit says 0
+  }
+
   /** Makes it if it is not there, and if there is room. */
   public void make() throws IOException {
     held = held || (Files.exists(file) && Files.size(file) == size);
@@ -64,9 +74,7 @@ public final class Reserve {
    * trial that fails takes the last room from others for a moment. Only its no counts: a quota may be less.
    */
   boolean leavesRoomFor(long bytes) throws IOException {
-    File disk = folder.toFile();
-    boolean says = disk.getTotalSpace() > 0; // a tmpfs without a limit says 0 of everything
-    if ((says && disk.getFreeSpace() < bytes) || !fits(bytes, Files::delete)) {
+    if (!mayHaveRoomFor(bytes) || !fits(bytes, Files::delete)) {
       return false;
     }
     DurableFiles.sync(folder); // until then its blocks may not be free, and the next record finds none

@@ -89,14 +89,16 @@ public final class RealDisk implements Disk, AutoCloseable {
     writer.execute(
         () -> {
           long began = System.nanoTime();
+          VersionFile file = files.computeIfAbsent(target, VersionFile::new);
           try {
-            files.computeIfAbsent(target, VersionFile::new).save(content);
+            file.save(content);
             flushed(Duration.ofNanos(System.nanoTime() - began));
           } catch (IOException e) {
             inbox.accept(new Event.SaveFailed(ticket, "cannot save " + target + ": " + e));
             return;
           }
           inbox.accept(new Event.Saved(ticket));
+          file.keepReserve();
         });
   }
 

@@ -78,10 +78,20 @@ final class VersionFile implements AutoCloseable {
         begin(version);
       }
       saved = version;
-      reserve.make();
     } catch (IOException e) {
       close();
       throw e;
+    }
+  }
+
+  /** Call it after a save has been reported, since it may take as long as a new file. */
+  void keepReserve() {
+    try {
+      if (reserve.mayFit()) {
+        reserve.make();
+      }
+    } catch (IOException _) {
+      // The saves go on without it, and report a fault of the disk themselves.
     }
   }
 

@@ -23,6 +23,7 @@ class StateReserveTest {
         for (int number = 0; number < 200; number++) {
           byte[] version = ("version " + number).getBytes(StandardCharsets.UTF_8);
           file.save(version);
+          file.keepReserve();
           assertThat(VersionFile.latest(path)).isEqualTo(version);
           SmallFileSystem.fill(folder);
         }

@@ -39,7 +39,7 @@ class VersionFileTest {
       }
     }
     assertThat(Files.size(path)).isLessThan(300_000);
-    assertThat(folder.toFile().list()).containsExactlyInAnyOrder("state", "state.reserve");
+    assertThat(folder.toFile().list()).containsExactly("state");
   }
 
   /** A page is there or it is not; of two, the second alone may be. */
