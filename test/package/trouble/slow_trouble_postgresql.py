@@ -33,7 +33,11 @@ class PostgresqlTest(trouble_case.TroubleCase):
         cls.sql(name, "CREATE USER app PASSWORD 'app'", "CREATE DATABASE app OWNER app")
         # The table has room for all rows, since one that must grow fails on a full disk at a random time.
         table = "CREATE TABLE written (id bigint) WITH (vacuum_truncate = false)"
-        room = ("INSERT INTO written SELECT generate_series(1, 50000)", "DELETE FROM written", "VACUUM written")
+        room = (
+            "INSERT INTO written SELECT generate_series(1, 50000)",
+            "DELETE FROM written",
+            "VACUUM written",
+        )
         cls.sql(name, "SET ROLE app", table, *room, database="app")
 
     @classmethod

@@ -89,7 +89,9 @@ def stopped(name: str, unit: str) -> Trouble:
 
 
 def killed(name: str, pattern: str) -> Trouble:
-    return Trouble(f"{name}_is_killed", f"pkill -KILL -f '{pattern}'", ":", master_alone=True, interrupts=True)
+    return Trouble(
+        f"{name}_is_killed", f"pkill -KILL -f '{pattern}'", ":", master_alone=True, interrupts=True
+    )
 
 
 def readdress(old: str, new: str) -> str:

@@ -25,7 +25,8 @@ class JournalSpaceTest {
     Path folder = Path.of(arguments[0]);
     MemberId self = new MemberId(new NodeName("a"), new UUID(1, 1));
     try (JournalFolder journal = JournalFolder.open(folder)) {
-      journal.begin(new Note.Identity(new UUID(9, 9), self), Stored.founder(Members.of(List.of(self))));
+      journal.begin(
+          new Note.Identity(new UUID(9, 9), self), Stored.founder(Members.of(List.of(self))));
       SmallFileSystem.fill(folder);
       for (long next = 1; next <= 1000; next++) {
         journal.write(List.of(new Write.Append(FullDiskTest.entries(next, next))));

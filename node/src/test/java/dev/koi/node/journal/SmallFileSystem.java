@@ -18,7 +18,8 @@ public final class SmallFileSystem {
 
   /** Runs the main method of the class with the mounted folder as its argument. It must succeed. */
   public static void run(Class<?> main, Path folder) throws IOException, InterruptedException {
-    Process trial = new ProcessBuilder("sh", "-c", "unshare -Urm " + MOUNT, folder.toString()).start();
+    Process trial =
+        new ProcessBuilder("sh", "-c", "unshare -Urm " + MOUNT, folder.toString()).start();
     assumeTrue(trial.waitFor() == 0, "cannot mount here: neither root nor user namespaces");
     Process process =
         new ProcessBuilder(

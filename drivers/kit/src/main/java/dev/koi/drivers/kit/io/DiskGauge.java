@@ -23,7 +23,8 @@ public final class DiskGauge {
   private long nextCount = Long.MIN_VALUE;
 
   public synchronized Reading measure(Invocation call, List<Path> folders) {
-    if (Time.millis() >= nextCount || byInodes.values().stream().anyMatch(each -> !each.hasRoom())) {
+    if (Time.millis() >= nextCount
+        || byInodes.values().stream().anyMatch(each -> !each.hasRoom())) {
       nextCount = Time.millis() + INODE_PERIOD_MILLIS;
       countInodes(call, folders);
     }
@@ -47,9 +48,7 @@ public final class DiskGauge {
     for (String line :
         Text.lines(new Command(call, "stat", "-f", "-c", "%d %c %n").addAll(folders).run().out())) {
       String[] fields = line.split(" ", 3);
-      if (fields.length == 3
-          && Text.isNumber(fields[0])
-          && !fields[1].equals("0")) {
+      if (fields.length == 3 && Text.isNumber(fields[0]) && !fields[1].equals("0")) {
         byInodes.put(fields[2], DiskLevel.ofInodes(Long.parseLong(fields[0])));
       }
     }

@@ -17,12 +17,15 @@ class ConditionsTest {
   @TempDir Path timers;
 
   private Conditions with(Path folder) {
-    return Conditions.of(new Invocation("status", data, Map.of("KOI_TIMERS", folder.toString())), data);
+    return Conditions.of(
+        new Invocation("status", data, Map.of("KOI_TIMERS", folder.toString())), data);
   }
 
   @Test
   void aConditionLastsWhileItsValueStaysAndLeavesTheDataDiskAlone() {
-    assertThat(Stream.of("a b", "a b", "c").map(value -> with(timers).hasLasted("x", Duration.ZERO, value)))
+    assertThat(
+            Stream.of("a b", "a b", "c")
+                .map(value -> with(timers).hasLasted("x", Duration.ZERO, value)))
         .containsExactly(false, true, false);
     assertThat(data).isEmptyDirectory();
   }
@@ -32,7 +35,8 @@ class ConditionsTest {
     Conditions conditions = with(timers.resolve("missing"));
     assertThat(conditions.hasLasted("x", DAY)).isFalse();
     assertThat(conditions.hasLasted("x", Duration.ZERO)).isTrue();
-    assertThat(Stream.of(1, 2).map(_ -> conditions.isDue("task", DAY))).containsExactly(true, false);
+    assertThat(Stream.of(1, 2).map(_ -> conditions.isDue("task", DAY)))
+        .containsExactly(true, false);
     conditions.clearAll();
     assertThat(conditions.hasLasted("x", Duration.ZERO)).isFalse();
   }

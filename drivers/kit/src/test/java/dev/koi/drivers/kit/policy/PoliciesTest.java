@@ -25,8 +25,7 @@ class PoliciesTest {
     "0, 0, FINE"
   })
   void diskLevel(long freeMegabytes, long totalMegabytes, DiskLevel level) {
-    assertThat(DiskLevel.of(freeMegabytes << 20, totalMegabytes << 20))
-        .isEqualTo(level);
+    assertThat(DiskLevel.of(freeMegabytes << 20, totalMegabytes << 20)).isEqualTo(level);
   }
 
   @ParameterizedTest

@@ -101,8 +101,7 @@ final class LogSelection {
                   + " --to-position %s.")
               .formatted(program, writer, before.tips().text()));
     }
-    if (!DiskLevel.of(data.toFile().getUsableSpace(), data.toFile().getTotalSpace())
-        .hasRoom()) {
+    if (!DiskLevel.of(data.toFile().getUsableSpace(), data.toFile().getTotalSpace()).hasRoom()) {
       throw new Failure(
           "The restore is given up, because the disk of " + data + " is nearly full.");
     }

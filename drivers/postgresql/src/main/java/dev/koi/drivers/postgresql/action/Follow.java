@@ -59,11 +59,7 @@ public final class Follow {
     try (WalSupply supply = new WalSupply(pg, master, survey.master())) {
       carryOut(
           RejoinPlanner.plan(survey.local(), survey.master(), supply::isArchived), survey, supply);
-      pg.clear(
-          Marker.UNPROTECTED,
-          Marker.LOWER_LIMITS_DUE,
-          Marker.UNSHARED,
-          Marker.UNVERIFIED);
+      pg.clear(Marker.UNPROTECTED, Marker.LOWER_LIMITS_DUE, Marker.UNSHARED, Marker.UNVERIFIED);
       pg.conditions().forgetEvent("gave_way");
       new WalArchive(pg).archiveSpoolInBackground();
       awaitStreaming(survey.master(), supply);
