@@ -22,12 +22,16 @@ class MariadbTest(trouble_case.TroubleCase):
     service = "service mariadb { template mariadb }"
     unit = "mariadb"
     data_folder = "/var/lib/mysql"
+    # MariaDB needs /tmp to list its plugins, so koi cannot compare those of the master and the successor.
+    forced = ("tmp_is_full", "tmp_cannot_be_written")
 
     @classmethod
     def install(cls, machine):
+        # Otherwise no client can log in without DNS, with koi or without.
+        options = "/etc/mysql/mariadb.conf.d/90-clients.cnf"
+        machine.run(f"printf '[mariadbd]\\nskip_name_resolve\\n' >{options}")
         if machine.name == PLAIN:
-            options = "printf '[mariadbd]\\nbind-address=*\\n' >/etc/mysql/mariadb.conf.d/90-clients.cnf"
-            machine.run(f"{options} && systemctl start {cls.unit}")
+            machine.run(f"echo 'bind-address=*' >>{options} && systemctl start {cls.unit}")
 
     @classmethod
     def create_application(cls, name):

@@ -6,18 +6,20 @@ import trouble_case
 from harness import pgclient
 from redis_client import Client, Refused
 from trouble_case import PLAIN, VIP
-from troubles import select
+from troubles import STANDS_BACK, select
 
 ALONE = True
+DATA_DISK_ROWS = ("the_data_disk_is_full_on_the_master", "the_data_disk_has_no_inodes_on_the_master")
 ROWS = select(
     "tmp_is_full",
     "tmp_cannot_be_written",
-    "the_data_disk_is_full_on_the_master",
-    "the_data_disk_has_no_inodes_on_the_master",
+    *DATA_DISK_ROWS,
     "run_is_full",
     "run_has_no_inodes",
     "the_directory_server_does_not_answer",
 )
+# With snapshots, the server would refuse to stop on a full disk.
+PLAIN_SETTINGS = 'bind *\nappendonly yes\nappendfsync always\nsave ""'
 
 
 def log_in(address, password, namespace, timeout):
@@ -44,13 +46,15 @@ class RedisTest(trouble_case.TroubleCase):
     service = "service redis { template redis  data /var/lib/redis/koi }"
     unit = "redis-server"
     data_folder = "/var/lib/redis"
+    # A former master must set aside the writes that only it has, before it follows.
+    stands_back = STANDS_BACK | dict.fromkeys(DATA_DISK_ROWS, "D3")
 
     @classmethod
     def create_application(cls, name):
-        Writer.password = cls.a.run("cat $(find /etc/koi -path '*/redis/secrets/client')").strip()
+        Writer.password = cls.a.run("cat /etc/koi/services/*redis/secrets/client").strip()
         if name == PLAIN:
-            settings = f"bind *\\nappendonly yes\\nappendfsync always\\nrequirepass {Writer.password}\\n"
-            cls.machines[name].run(f"printf '{settings}' >>/etc/redis/redis.conf; systemctl start {cls.unit}")
+            settings = f"{PLAIN_SETTINGS}\nrequirepass {Writer.password}"
+            cls.machines[name].run(f"echo '{settings}' >>/etc/redis/redis.conf; systemctl start {cls.unit}")
 
     def new_writer(self, addresses, **options):
         return Writer(addresses, **options)

@@ -85,6 +85,8 @@ class TroubleCase(unittest.TestCase):
     unit = ""  # of the plain server
     data_folder = "/srv"
     standby = "following .* sync"  # what `koi status` says of a replica that can take over
+    stands_back = STANDS_BACK
+    forced = ()  # the rows in which the service cannot prepare a move
 
     @classmethod
     def setUpClass(cls):
@@ -93,8 +95,8 @@ class TroubleCase(unittest.TestCase):
         if cgroup_mount() is None:
             raise unittest.SkipTest("cgroup v2 is not mounted")
         cls.site = cls.enterClassContext(contextlib.ExitStack())
-        cls.is_sound = False
         cls.first_ids = itertools.count(1, 1_000_000)
+        cls.build_site()
 
     @classmethod
     def build_site(cls):
@@ -114,6 +116,7 @@ class TroubleCase(unittest.TestCase):
         cls.form_cluster()
         for name in (cls.master(), PLAIN):
             cls.create_application(name)
+        cls.is_sound = True
 
     @classmethod
     def boot(cls, machine):
@@ -169,7 +172,6 @@ class TroubleCase(unittest.TestCase):
         """The rows share the machines, which are replaced after a row from which koi has not recovered."""
         if not self.is_sound:
             self.build_site()
-            type(self).is_sound = True
         self.began = time.monotonic()
         self.addCleanup(self.await_recovery)
 
@@ -217,25 +219,35 @@ class TroubleCase(unittest.TestCase):
 
     def run_row(self, trouble):
         self.koi, self.plain = self.start_writer([VIP]), self.start_writer(PLAIN_ADDRESSES)
-        troubled = [self.master(), PLAIN] if trouble.master_alone else [*NODES, PLAIN]
+        first = self.master()
+        troubled = [first, PLAIN] if trouble.master_alone else [*NODES, PLAIN]
         began = time.monotonic()
         try:
             self.run_on(troubled, trouble.begin)
             time.sleep(trouble.seconds)
-            self.compare("at rest", began, FOR_A_FAILOVER if trouble.interrupts else WITHOUT_FAILOVER)
+            # A master that alone has the trouble may give way, which is then the row's failover.
+            gave_way = trouble.master_alone and self.master() != first
+            allowed = FOR_A_FAILOVER if trouble.interrupts or gave_way else WITHOUT_FAILOVER
+            self.compare("at rest", began, allowed)
             if trouble.named:
                 self.assertIn(trouble.named, [problem["code"] for problem in self.status()["problems"]])
             if trouble.interrupts:
                 self.a.run("koi status --wait 2m")
-            self.fail_over(trouble)
+            if trouble.interrupts or not gave_way:
+                self.fail_over(trouble)
+            else:
+                self.await_write("the successor serves")
         finally:
             self.network.heal()
             self.run_on(troubled, trouble.end)
             self.machines[PLAIN].run(f"systemctl reset-failed; systemctl restart {self.unit}")
-        ended = time.monotonic()
-        eventually(lambda: self.koi.rows_since(ended), "koi's clients can write again")
+        self.await_write("koi's clients can write again")
         self.koi.stop()
         self.assert_nothing_is_lost()
+
+    def await_write(self, what):
+        now = time.monotonic()
+        eventually(lambda: self.koi.rows_since(now), what)
 
     def assert_nothing_is_lost(self):
         with self.connect(VIP) as connection:
@@ -243,16 +255,16 @@ class TroubleCase(unittest.TestCase):
 
     def fail_over(self, trouble):
         began, before = time.monotonic(), self.master()
-        move = self.a.attempt(f"koi move default {next(name for name in NODES if name != before)}")
+        target = next(name for name in NODES if name != before)
+        move = self.a.attempt(f"koi move default {target} {'--force' * (trouble.name in self.forced)}")
         print(move.stdout, file=sys.stderr)
         self.machines[PLAIN].attempt(f"timeout 15 systemctl restart {self.unit}")
         plain_serves = self.compare("a planned move", began, FOR_A_FAILOVER)
         if trouble.master_alone:
-            now = time.monotonic()
-            eventually(lambda: self.koi.rows_since(now), "koi serves although one node has the trouble", 90)
+            self.await_write("koi serves although one node has the trouble")
         if not plain_serves:
             return
-        if trouble.name not in STANDS_BACK:
+        if trouble.name not in self.stands_back:
             if move.returncode != 0:
                 self.fail(f"{move.stdout}\n{self.describe()}")
             if self.standby:
@@ -260,7 +272,7 @@ class TroubleCase(unittest.TestCase):
         began = time.monotonic()
         lost = self.master()
         self.network.unplug(lost, "lan")
-        if trouble.name in STANDS_BACK and not (trouble.master_alone and lost == before):
+        if trouble.name in self.stands_back and not (trouble.master_alone and lost == before):
             time.sleep(10)  # the others try to take over, and must recover from that
         else:
             time.sleep(1)
