@@ -12,6 +12,7 @@ import dev.koi.drivers.mariadb.plan.HistoryRules;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 
 /** Finds, asks and stops the local server. */
 public record Server(Instance db) {
@@ -136,14 +137,21 @@ public record Server(Instance db) {
     }
   }
 
-  /** An option can falsify {@code @@version}, but not the version of the built-in InnoDB. */
+  /**
+   * An option can falsify {@code @@version}, and the list of plugins needs space in /tmp. So this
+   * asks which versioned comments the server executes.
+   */
   public static Version version(Connection session) {
-    return Version.parse(
-        session
-            .row(
-                "SELECT plugin_version AS version FROM information_schema.plugins"
-                    + " WHERE plugin_name = 'InnoDB'")
-            .text("version"));
+    int major = highestExecuted(session, 10, number -> number * 10_000);
+    return new Version(major, highestExecuted(session, 0, number -> major * 10_000 + number * 100));
+  }
+
+  private static int highestExecuted(Connection session, int lowest, IntUnaryOperator versionId) {
+    StringBuilder query = new StringBuilder("SELECT GREATEST(0, 0");
+    for (int number = lowest; number < 100; number++) {
+      query.append(" /*M!").append(versionId.applyAsInt(number)).append(" , " + number + " */");
+    }
+    return Integer.parseInt(session.row(query + ") AS highest").text("highest"));
   }
 
   /** All that it has committed. */
