@@ -12,6 +12,11 @@ not_started() {
   exit 126
 }
 
+# require_socket FILE: a server whose socket was removed still serves its clients.
+require_socket() {
+  [ -S "$1" ] || not_started "The socket $1 has been removed. Run \`koi stop $KOI_NODE\` and \`koi start $KOI_NODE\`."
+}
+
 # For `sync FILE...`, that of uutils waits for all file systems and reports no error. An older koi-guard does
 # not know `flush`, and exits with 2.
 sync() {

@@ -3,9 +3,9 @@
 # in force. So a new master can direct the pooler to itself through the console, before it resumes it.
 
 # shellcheck source-path=SCRIPTDIR
-. ./koi-nodes.sh
+. ./koi-nodes.sh || exit 126
 # shellcheck source-path=SCRIPTDIR
-. ./koi-tls.sh
+. ./koi-tls.sh || exit 126
 
 servers=() server_port=5432 database='' tls=off settings=()
 while IFS='=' read -r name value; do

@@ -18,7 +18,8 @@ console() {
 read_current() {
   local index
   tables=$(console -c 'SHOW DATABASES' -c 'SHOW LISTS' -c 'SHOW CONFIG') || {
-    [[ $? != 12[567] ]] || not_started "$tables"
+    [[ $? == 2 || $? == 124 ]] || not_started "$tables" # psql has not tried to connect
+    ! server_runs || require_socket "$STATE_FOLDER/.s.PGSQL.$POOLER_PORT"
     fail "PgBouncer does not answer on its console. $tables"
   }
   current=''

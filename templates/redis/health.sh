@@ -2,11 +2,11 @@
 # The action `status`. It runs all the time, so a healthy server is asked over one connection.
 
 # shellcheck source-path=SCRIPTDIR/..
-. ./certificates.sh
+. ./certificates.sh || exit 126
 # shellcheck source-path=SCRIPTDIR
-. ./checklist.sh
+. ./checklist.sh || exit 126
 # shellcheck source-path=SCRIPTDIR
-. ./koi-copies.sh
+. ./koi-copies.sh || exit 126
 
 readonly SETTINGS="${!REQUIRED_SETTINGS[*]} masteruser masterauth replica-priority port bind \
 repl-ping-replica-period tls-port tls-cert-file tls-ca-cert-file"
@@ -125,6 +125,7 @@ status_without_answer() {
     lacks_room && fail "The server has exited, and the disk of $REDIS_DATA is full."
     fail "The server has exited. See $REDIS_DATA/server.log."
   fi
+  require_socket "$REDIS_DATA/koi.sock"
   if is_refused; then
     rm -f "$TIMERS.refused-connections"
     critical REDIS_MAXCLIENTS "The server refuses new connections, also koi's: it has reached maxclients." \

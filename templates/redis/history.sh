@@ -13,7 +13,7 @@
 
 # A refresh replaces the files one by one, so this one must also work with the `service` of earlier releases.
 # shellcheck source-path=SCRIPTDIR
-. ./aof.sh
+. ./aof.sh || exit 126
 
 # Adopted or damaged data ranks above an empty node, and below every promotion.
 readonly EMPTY_TERM=0-0-0 UNRANKED_TERM=0-1-0

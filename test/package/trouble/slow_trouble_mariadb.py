@@ -42,3 +42,9 @@ class MariadbTest(trouble_case.TroubleCase):
 
     def new_writer(self, addresses, **options):
         return mariadb_client.Writer([f"{address}:3306" for address in addresses], **options)
+
+    def test_servers_outlast_the_loss_of_their_socket(self):
+        socket = "/run/mysqld/mysqld.sock"
+        self.outlast(
+            f"mv {socket} {socket}.away", f"mv {socket}.away {socket}", "STATUS_CANNOT_RUN", seconds=15
+        )

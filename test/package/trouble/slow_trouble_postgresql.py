@@ -54,6 +54,31 @@ class PostgresqlTest(trouble_case.TroubleCase):
     def new_writer(self, addresses, **options):
         return Writer([f"host={address} {LOGIN}" for address in addresses], **options)
 
+    def test_servers_and_poolers_outlast_the_loss_of_what_their_checks_need(self):
+        for name in NODES:
+            self.machines[name].run("apt-get install -y pgbouncer; systemctl disable --now pgbouncer")
+        pool = "group pool { service pgbouncer { template pgbouncer  database postgresql } }"
+        self.addCleanup(self.a.run, "koi apply cluster.conf --yes --settle 0")
+        self.a.run(f"(cat cluster.conf; echo '{pool}') >more.conf; koi apply more.conf --yes --settle 0")
+        self.a.run("koi status --wait 2m")
+        psql = "/usr/lib/postgresql/17/bin/psql"
+        away, back = f"mv {psql} /root/psql", f"mv /root/psql {psql}"
+        self.outlast(away, back, "STATUS_CANNOT_RUN", seconds=20)
+        without_library = f"{away}; printf '#!/bin/sh\\nexit 127' >{psql}; chmod +x {psql}"
+        self.outlast(without_library, back, "CHECK_IMPOSSIBLE", seconds=70)
+
+    def test_servers_outlast_the_removal_of_their_folders_in_run(self):
+        restart = "systemd-tmpfiles --create; systemctl restart koinode; koi status --wait 20s || true"
+        self.addCleanup(self.run_on, NODES, restart)
+        self.outlast("rm -r /run/postgresql", "true", "POSTGRESQL_SOCKET_MISSING", seconds=70)
+        for name in sorted(NODES, key=self.master().__eq__):
+            self.a.run(f"koi stop {name} && koi start {name}")
+            self.await_standby(name)
+        self.await_write("the servers have started without the folder")
+        target = next(name for name in "bc" if name != self.master())
+        self.machines[target].run("rm -r /run/koi")
+        self.a.run(f"koi move default {target}")
+
     def test_a_missing_locale_is_named_although_the_machine_is_german(self):
         master = self.master()
         self.assertEqual("de_DE.UTF-8\n", self.sql(PLAIN, "SHOW lc_messages"))

@@ -63,3 +63,11 @@ class RedisTest(trouble_case.TroubleCase):
         with log_in(VIP, Writer.password, self.client, 30) as client:
             found = {int(row) for row in client.call("SMEMBERS", "written")}
         self.assertLessEqual({row[0] for row in self.koi.acknowledged}, found)
+
+    def test_servers_outlast_the_loss_of_what_their_checks_need(self):
+        scripts = "$(find /etc/koi -path '*redis/instance.sh')"
+        self.outlast(f"chmod 600 {scripts}", f"chmod 644 {scripts}", "STATUS_CANNOT_RUN", seconds=10)
+        socket = "/var/lib/redis/koi/koi.sock"
+        self.outlast(
+            f"mv {socket} {socket}.away", f"mv {socket}.away {socket}", "STATUS_CANNOT_RUN", seconds=10
+        )

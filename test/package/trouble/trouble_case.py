@@ -245,6 +245,19 @@ class TroubleCase(unittest.TestCase):
         self.koi.stop()
         self.assert_nothing_is_lost()
 
+    def outlast(self, begin, end, named, seconds):
+        """A trouble of koi's own checks, which clients must not notice. Their sessions are ended too."""
+        self.koi, began, before = self.start_writer([VIP]), time.monotonic(), self.master()
+        self.run_on(NODES, f"{begin}; pkill -f 'drivers.*[-]-resident' || true")
+        try:
+            time.sleep(seconds)
+            self.assertIn(named, [problem["code"] for problem in self.status()["problems"]])
+            self.assertEqual(before, self.master())
+            self.assertEqual({"Promoted"}, {group["phase"] for group in self.status()["groups"]})
+            self.assertLess(longest_wait(self.koi, began), WITHOUT_FAILOVER)
+        finally:
+            self.run_on(NODES, end)
+
     def await_write(self, what):
         now = time.monotonic()
         eventually(lambda: self.koi.rows_since(now), what)

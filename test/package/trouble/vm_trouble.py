@@ -205,7 +205,9 @@ class GuestTroubleTest(unittest.TestCase):
 
     def test_a_demotion_that_cannot_start_its_programs_is_left_to_the_guards(self):
         self.leak_processes()
-        self.addCleanup(self.vm.run, "rm /run/leak-processes; koi recover a -t 2m; koi elect --group jobs -t 2m")
+        self.addCleanup(
+            self.vm.run, "rm /run/leak-processes; koi recover a -t 2m; koi elect --group jobs -t 2m"
+        )
         self.vm.run("rm -f /run/demoted; koi demote --group jobs -t 5m")
         self.vm.run("test -e /run/demoted && test ! -e /run/promoted")
 
@@ -230,7 +232,9 @@ class GuestTroubleTest(unittest.TestCase):
         self.vm.run("rm /run/promoted; systemctl restart koinode")  # the release gave no ranks
         self.setUp()
         backend = "$(pgrep -P " + POSTMASTER + " | head -n 1)"
-        ranks = " ".join(f"/proc/{pid}/oom_score_adj" for pid in (MAIN_PID, POSTMASTER, backend, "$(pgrep -x leak)"))
+        ranks = " ".join(
+            f"/proc/{pid}/oom_score_adj" for pid in (MAIN_PID, POSTMASTER, backend, "$(pgrep -x leak)")
+        )
         self.assertEqual(["-999", "-900", "0", "0"], self.vm.run(f"cat {ranks}").split())
         self.assertGreaterEqual(int(self.vm.run("cat /run/promoted")), 65535)  # Redis's unit has the most
         self.vm.run("touch /run/leak-memory")

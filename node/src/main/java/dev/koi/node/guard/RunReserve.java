@@ -4,6 +4,7 @@ import dev.koi.node.journal.FullDisk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 
 /**
  * Files that hold space and inodes in the run folder, so that a group can be promoted when others
@@ -23,8 +24,16 @@ final class RunReserve {
     folder = runDir.resolve("reserve");
   }
 
-  /** Replaces a file of the run folder, and gives up as much of the reserve as that needs. */
+  /**
+   * Replaces a file of the run folder, and gives up as much of the reserve as that needs. A run
+   * folder that was removed is made again, since the guards need only this file from it.
+   */
   void replace(Path file, byte[] content) throws IOException {
+    if (Files.notExists(folder.resolveSibling(""))) {
+      Files.createDirectories(
+          folder.resolveSibling(""),
+          PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+    }
     while (true) {
       try {
         Cells.replace(file, content);

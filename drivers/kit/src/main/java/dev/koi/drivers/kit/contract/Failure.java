@@ -12,7 +12,7 @@ public sealed class Failure extends RuntimeException {
     super(message, cause);
   }
 
-  /** A program that the action needs has not started, which says nothing about the server. */
+  /** The action lacks a program or a socket, which says nothing about the server. */
   public static final class NotStarted extends Failure {
     private static final long serialVersionUID = 1;
 

@@ -38,6 +38,11 @@ public final class Command {
       return code == TIMED_OUT;
     }
 
+    /** So a shell, the dynamic loader and wrappers say that the program has not run. */
+    public boolean couldNotRun() {
+      return code == 126 || code == 127;
+    }
+
     /** The answer of a program that must succeed. */
     public String orFail(String message) {
       if (!ok()) {

@@ -101,6 +101,12 @@ public record Server(Instance db) {
   /** It fails if another server has taken the socket. */
   Connection connect(int seconds) {
     Path socket = Path.of(db.read(Marker.SOCKET));
+    if (Files.notExists(socket) && isReady()) {
+      throw new Failure.NotStarted(
+          new Failure(
+              "The socket %s has been removed. Run `koi stop %2$s` and `koi start %2$s`."
+                  .formatted(socket, db.call().node())));
+    }
     Connection session = Connection.local(socket, seconds);
     try {
       String data = session.row("SELECT @@datadir AS data").text("data");

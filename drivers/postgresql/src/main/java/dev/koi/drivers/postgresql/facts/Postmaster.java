@@ -1,9 +1,11 @@
 package dev.koi.drivers.postgresql.facts;
 
 import dev.koi.drivers.kit.contract.Text;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The file postmaster.pid, which the server writes line by line. What is not there yet is 0 or
@@ -21,6 +23,13 @@ public record Postmaster(long pid, String port, String socket, String phase) {
         lines.get(3),
         relative ? directory + "/" + socket : socket,
         lines.get(7).isBlank() ? "starting" : lines.get(7).strip());
+  }
+
+  /** Empty if it has no socket, or one with an abstract name. */
+  public Optional<Path> socketFile() {
+    return socket.startsWith("/")
+        ? Optional.of(Path.of(socket, ".s.PGSQL." + port))
+        : Optional.empty();
   }
 
   /** Whether it accepts connections. */

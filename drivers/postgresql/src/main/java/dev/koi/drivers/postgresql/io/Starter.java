@@ -118,12 +118,26 @@ public final class Starter {
     ServerLog log = new ServerLog(pg);
     long begin = log.outputBytes();
     if (!launch(restoreCommand, List.of())) {
-      List<String> limits = raisedLimits();
-      if (limits.isEmpty()) {
+      List<String> remedies = new ArrayList<>(raisedLimits());
+      if (lacksSocketFolder()) {
+        remedies.add("unix_socket_directories=\"" + pg.state() + "\"");
+      }
+      if (remedies.isEmpty()) {
         throw log.failedStart(begin);
       }
-      requireLaunch(restoreCommand, limits);
+      requireLaunch(restoreCommand, remedies);
     }
+  }
+
+  /** The distribution's unit creates it again, but only root can. */
+  private boolean lacksSocketFolder() {
+    String folders =
+        pg.call().has("SOCKET_DIR")
+            ? pg.call().get("SOCKET_DIR")
+            : configuration.value("unix_socket_directories");
+    return Stream.of(folders.split(",", -1))
+        .map(folder -> folder.strip().replace("\"", ""))
+        .anyMatch(folder -> folder.startsWith("/") && Files.notExists(Path.of(folder)));
   }
 
   /**

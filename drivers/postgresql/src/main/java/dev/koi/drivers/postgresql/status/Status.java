@@ -3,6 +3,7 @@ package dev.koi.drivers.postgresql.status;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.contract.StatusAnswer;
+import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
 import dev.koi.drivers.kit.io.Conditions;
 import dev.koi.drivers.kit.io.DiskGauge;
@@ -23,6 +24,7 @@ import dev.koi.drivers.postgresql.io.ServerLog;
 import dev.koi.drivers.postgresql.io.WalArchive;
 import dev.koi.drivers.postgresql.plan.HealthRules;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -155,6 +157,12 @@ public final class Status {
       beside(disk::report);
       return StatusAnswer.standby("recovering");
     }
+    if (postmaster.socket().equals(pg.state().toString())) {
+      problem(
+          "POSTGRESQL_SOCKET_MISSING",
+          "takes no local clients, because the folder of its socket was missing at its start",
+          socketAdvice());
+    }
     boolean syncOverridden = managed && repairSettings();
     return ask(postmaster, syncOverridden, true);
   }
@@ -190,7 +198,7 @@ public final class Status {
     Configuration.ExpectedSync expected = configuration.expectedSync();
     Command.Result result = monitor.status(pg);
     if (!result.ok()) {
-      return ofUnanswered(result);
+      return ofUnanswered(postmaster, result);
     }
     Processes.nameServer(pg.call(), pg.out(), postmaster.pid(), true);
     conditions.clear("silent");
@@ -206,10 +214,27 @@ public final class Status {
     return ofPrimary(facts);
   }
 
-  private StatusAnswer ofUnanswered(Command.Result result) {
+  private StatusAnswer ofUnanswered(Postmaster postmaster, Command.Result result) {
     String errors = result.errors();
     if (!server.isReady()) {
       throw new Failure("PostgreSQL has stopped: " + log.crash().orElse(errors));
+    }
+    if (result.couldNotRun()) {
+      conditions.clear("silent");
+      problem(
+          "CHECK_IMPOSSIBLE",
+          "cannot be checked, because psql does not run: " + Text.before(errors, "\n"),
+          "repair PostgreSQL's client programs there");
+      return unasked("not checked");
+    }
+    Optional<Path> lost = postmaster.socketFile().filter(Files::notExists);
+    if (lost.isPresent()) {
+      conditions.clear("silent");
+      problem(
+          "POSTGRESQL_SOCKET_MISSING",
+          "cannot be checked, because " + lost.get() + " has been removed",
+          socketAdvice());
+      return unasked("not checked");
     }
     if (Messages.isLoginRefused(errors)) {
       conditions.clear("silent");
@@ -268,6 +293,11 @@ public final class Status {
                 subject + " is not answering",
                 "see " + log.file() + "; koi restarts it after " + limit));
     return unasked("not answering");
+  }
+
+  private String socketAdvice() {
+    return "restore a missing folder with `systemd-tmpfiles --create`; then run `koi stop %1$s` and `koi start %1$s`"
+        .formatted(pg.call().node());
   }
 
   private StatusAnswer unasked(String state) {
