@@ -55,8 +55,6 @@ class PostgresqlTest(trouble_case.TroubleCase):
         return Writer([f"host={address} {LOGIN}" for address in addresses], **options)
 
     def test_servers_and_poolers_outlast_the_loss_of_what_their_checks_need(self):
-        for name in NODES:
-            self.machines[name].run("apt-get install -y pgbouncer; systemctl disable --now pgbouncer")
         pool = "group pool { service pgbouncer { template pgbouncer  database postgresql } }"
         self.addCleanup(self.a.run, "koi apply cluster.conf --yes --settle 0")
         self.a.run(f"(cat cluster.conf; echo '{pool}') >more.conf; koi apply more.conf --yes --settle 0")
@@ -73,7 +71,8 @@ class PostgresqlTest(trouble_case.TroubleCase):
         self.outlast("rm -r /run/postgresql", "true", "POSTGRESQL_SOCKET_MISSING", seconds=70)
         for name in sorted(NODES, key=self.master().__eq__):
             self.a.run(f"koi stop {name} && koi start {name}")
-            self.await_standby(name)
+            follows = f"koi status | grep -E '^default +{name} +following'"
+            eventually(lambda line=follows: self.a.attempt(line).returncode == 0, f"{name} follows", 60)
         self.await_write("the servers have started without the folder")
         target = next(name for name in "bc" if name != self.master())
         self.machines[target].run("rm -r /run/koi")

@@ -36,8 +36,8 @@ def trouble_root():
         if root:
             debian.run("cp", "-a", debian.database_root(13), root)
             debian.chroot(root, "apt-get update")
-            debian.install_stopped(root, "locales nftables e2fsprogs mariadb-server mariadb-backup")
-            debian.chroot(root, "systemctl disable mariadb")
+            debian.install_stopped(root, "locales nftables e2fsprogs mariadb-server mariadb-backup pgbouncer")
+            debian.chroot(root, "systemctl disable mariadb pgbouncer")
             debian.chroot(root, "echo de_DE.UTF-8 UTF-8 >/etc/locale.gen; locale-gen")
             debian.chroot(root, "update-locale LANG=de_DE.UTF-8")
     return debian.CACHE / name
