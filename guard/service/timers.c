@@ -19,7 +19,8 @@ static int open_parent(const char *path) {
   if (folder < 0) return -1;
   struct stat s;
   bool is_own = fstat(folder, &s) == 0 && s.st_uid == geteuid() && (s.st_mode & 022) == 0;
-  if (is_own && ((s.st_mode & 011) == 011 || fchmod(folder, 0711) == 0)) return folder; /* despite the umask */
+  /* The umask may have closed it to the services' users. */
+  if (is_own && ((s.st_mode & 011) == 011 || fchmod(folder, 0711) == 0)) return folder;
   close(folder);
   return -1;
 }
