@@ -275,6 +275,8 @@ class TroubleCase(unittest.TestCase):
         plain_serves = self.compare("a planned move", began, FOR_A_FAILOVER)
         if trouble.master_alone:
             self.await_write("koi serves although one node has the trouble")
+        if STANDS_BACK.get(trouble.name) and not trouble.master_alone:
+            self.assertEqual(before, self.master(), "no node can take over, so the move is refused")
         if not plain_serves:
             return
         if trouble.name not in self.stands_back:

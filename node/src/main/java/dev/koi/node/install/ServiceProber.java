@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -53,6 +54,10 @@ public final class ServiceProber implements Prober, AutoCloseable {
   private final Supplier<NodeName> node;
   private final @Nullable Path guard;
   private final AddressChecks addresses;
+
+  /** The folders for the epoch and for the guards' commands (SAFETY R1, R3). */
+  private final Supplier<Stream<Path>> promotionWrites;
+
   private final Consumer<Event> inbox;
 
   /** Also the lock that keeps a late discard away from the next restore. */
@@ -62,7 +67,14 @@ public final class ServiceProber implements Prober, AutoCloseable {
       Executors.newCachedThreadPool(new BackgroundThreads("koi-probe"));
   private final Map<Long, Future<?>> running = new ConcurrentHashMap<>();
 
+  /** For calls that prepare no move. */
   public ServiceProber(Supplier<NodeName> node, Path stateDir, Consumer<Event> inbox) {
+    this(node, stateDir, () -> stateDir, inbox);
+  }
+
+  public ServiceProber(
+      Supplier<NodeName> node, Path stateDir, Supplier<Path> runDir, Consumer<Event> inbox) {
+    this.promotionWrites = () -> Stream.of(stateDir, runDir.get());
     this.unfinished = new UnfinishedRestores(stateDir);
     this.node = node;
     this.guard = ServiceUser.named(null).guard();
@@ -146,6 +158,16 @@ public final class ServiceProber implements Prober, AutoCloseable {
 
   /** Asks the services in turn, until one fails. It blocks. */
   ProbeCall.Result perform(ProbeCall call) {
+    if (call.step() == ProbeCall.Step.SUCCESSOR) {
+      Optional<Path> refused =
+          promotionWrites
+              .get()
+              .filter(each -> Files.exists(each) && !Files.isWritable(each))
+              .findFirst();
+      if (refused.isPresent()) {
+        return ProbeCall.Result.failed("its daemon cannot write to " + refused.get());
+      }
+    }
     ProbeCall.Result all = NOTHING;
     for (ProbeCall.Service service : call.services()) {
       ProbeCall.Result one;

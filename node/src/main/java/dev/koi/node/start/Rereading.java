@@ -71,7 +71,8 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
     this.credentials = new CredentialReload(first.configuration());
     this.definition = new DiskCopy(reader.files(), this::current, inbox);
     Path stateDir = Path.of(first.configuration().node().stateDir());
-    this.prober = new ServiceProber(() -> current().name(), stateDir, inbox);
+    this.prober = new ServiceProber(
+        () -> current().name(), stateDir, () -> Path.of(current().configuration().node().runDir()), inbox);
     prober.discardLeftovers(text -> journal.say(Journal.Level.WARN, text));
     this.certificates =
         new DiskCertificates(this::current, inbox, text -> journal.say(Journal.Level.WARN, text));
