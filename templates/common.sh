@@ -14,7 +14,8 @@ not_started() {
 
 # require_socket FILE: a server whose socket was removed still serves its clients.
 require_socket() {
-  [ -S "$1" ] || not_started "The socket $1 has been removed. Run \`koi stop $KOI_NODE\` and \`koi start $KOI_NODE\`."
+  [ -S "$1" ] ||
+    not_started "The socket $1 has been removed. Run \`koi stop $KOI_NODE\` and \`koi start $KOI_NODE\`."
 }
 
 # For `sync FILE...`, that of uutils waits for all file systems and reports no error. An older koi-guard does

@@ -126,7 +126,7 @@ uint64_t refused_forks(const struct cell *c) {
 }
 
 void lift_group_limits(void) {
-  if (board != NULL && board->mode == 1) write_text(path_of(false, "", "", "cgroup.subtree_control"), "-pids");
+  if (board->mode == 1) write_text(path_of(false, "", "", "cgroup.subtree_control"), "-pids");
 }
 
 static bool is_promoted(const char *tree) { return tree[0] == 'e' && tree[1] >= '0' && tree[1] <= '9'; }
@@ -292,12 +292,13 @@ static void read_cgroup(pid_t pid, char *line, size_t size) {
 }
 
 bool escaped(bool cut) {
-  static char own[4096], line[4096], trees[80];
+  static char own[4096], line[4096], trees[80], of_guards[80];
   pid_t launcher = (pid_t) board->launcher, former = (pid_t) board->former;
   bool found = false;
   if (launcher == 0 || !is_ours(launcher)) return false;
   if (former == 0 || !is_ours(former)) former = launcher;
-  snprintf(trees, sizeof trees, "/koi-%.63s", board->node);
+  snprintf(trees, sizeof trees, "/koi-%.63s/", board->node);
+  snprintf(of_guards, sizeof of_guards, "/koi-%.63s-guard/", board->node);
   read_cgroup(launcher, own, sizeof own);
   rewind_proc();
   for (pid_t pid; (pid = next_pid()) != 0;) {
@@ -311,7 +312,8 @@ bool escaped(bool cut) {
     }
     if (top == launcher || (top == former && top > 1)) {
       read_cgroup(pid, line, sizeof line);
-      bool away = line[0] != 0 && strcmp(line, own) != 0 && strstr(line, trees) == NULL;
+      bool in_tree = strstr(line, trees) != NULL || strstr(line, of_guards) != NULL;
+      bool away = line[0] != 0 && strcmp(line, own) != 0 && !in_tree;
       found |= away;
       if (away && handle >= 0) kill_through(handle);
     }

@@ -11,6 +11,8 @@ HEALTH = Path(__file__).resolve().parents[3] / "templates/redis/health.sh"
 class TimersTest(unittest.TestCase):
     def codes(self, timers, *calls):
         folder = self.enterContext(tempfile.TemporaryDirectory())
+        for part in ("certificates.sh", "checklist.sh", "koi-copies.sh"):  # which the timers do not use
+            Path(folder, part).touch()
         script = f'TIMERS={timers}; . "$0"\n' + "".join(f"{call}; echo $?\n" for call in calls)
         return subprocess.check_output(["bash", "-c", script, HEALTH], cwd=folder, text=True).split()
 

@@ -176,7 +176,8 @@ public final class ProcessLimitWatch implements AutoCloseable {
     return ProblemKind.PROCESS_LIMIT_REACHED.of(
         "The group %s has reached its limit of %d processes and threads"
             .formatted(group.getName(), ProcessCounts.limit(group.toPath())),
-        "find the program that has them, with `systemd-cgls -u %1$s`; or raise the limit, with `systemctl set-property %1$s TasksMax=NUMBER`"
+        ("find the program that has them, with `systemd-cgls -u %1$s`;"
+                + " or raise the limit, with `systemctl set-property %1$s TasksMax=NUMBER`")
             .formatted(unit.toFile().getName()));
   }
 

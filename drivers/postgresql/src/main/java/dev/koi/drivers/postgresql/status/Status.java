@@ -296,7 +296,8 @@ public final class Status {
   }
 
   private String socketAdvice() {
-    return "restore a missing folder with `systemd-tmpfiles --create`; then run `koi stop %1$s` and `koi start %1$s`"
+    return ("restore a missing folder with `systemd-tmpfiles --create`;"
+            + " then run `koi stop %1$s` and `koi start %1$s`")
         .formatted(pg.call().node());
   }
 
