@@ -41,6 +41,9 @@ tls_settings() {
   if offers_tls; then
     printf 'client_tls_%s\n' "sslmode = $mode" "cert_file = ${TLS_CERT:-$STATE_FOLDER/server.crt}" \
       "key_file = ${TLS_KEY:-$STATE_FOLDER/server.key}"
+    # Without a file of its own PgBouncer loads the system's authorities, and ends if there are none.
+    [[ -e /etc/ssl/certs/ca-certificates.crt || -e /etc/pki/tls/certs/ca-bundle.crt ]] ||
+      echo "client_tls_ca_file = ${TLS_CERT:-$STATE_FOLDER/ca.crt}"
   fi
   authority=$(server_authority)
   [[ -z $authority ]] || printf 'server_tls_%s\n' "sslmode = verify-full" "ca_file = $authority"
