@@ -169,8 +169,11 @@ class TroubleCase(unittest.TestCase):
         return cls.status()["groups"][0]["master"]
 
     def setUp(self):
-        """The rows share the machines, which are replaced after a row from which koi has not recovered."""
-        if not self.is_sound:
+        """The rows share the machines, until koi has not recovered or a master has failed.
+
+        koi would add up the failures of several rows, and rightly report a service that keeps failing.
+        """
+        if not self.is_sound or "SERVICE_FAILED_AS_MASTER" in str(self.status()["problems"]):
             self.build_site()
         self.began = time.monotonic()
         self.addCleanup(self.await_recovery)
