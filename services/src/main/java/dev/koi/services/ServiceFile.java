@@ -100,6 +100,11 @@ public record ServiceFile(Type type, Bytes content, boolean secret) {
     return kind + ":" + TemplateStamp.hash(content.toArray());
   }
 
+  /** The part of a {@link #hash} that does not depend on the file's mode. */
+  static String contentOf(String hash) {
+    return hash.substring(hash.indexOf(':') + 1);
+  }
+
   static boolean isHashOfSecret(String hash) {
     return hash.contains(PRIVATE + ":");
   }

@@ -92,6 +92,12 @@ public record ServiceMarker(
     return edited;
   }
 
+  /** Whether this file still has the content that was written, whatever its mode is. */
+  public boolean hasContent(Path service, String name) throws IOException {
+    return ServiceFile.contentOf(ServiceFile.hashAt(service.resolve(name)))
+        .equals(ServiceFile.contentOf(files.getOrDefault(name, "-")));
+  }
+
   /** The names of the definition's secret files. */
   public List<String> secretFiles() {
     return files.keySet().stream()

@@ -25,6 +25,22 @@ public final class DefinitionDrift {
             .asNotice());
   }
 
+  /**
+   * For files that have only another mode. An apply is no remedy: the same chmod has usually
+   * reached the template's scripts, and then the service cannot validate anything.
+   */
+  public static ServiceProblem otherModes(String folder, List<String> files) {
+    return ServiceProblem.of(
+        ProblemKind.DEFINITION_EDITED
+            .of(
+                folder
+                    + " belongs to the cluster definition, and has other permissions here: "
+                    + String.join(", ", files),
+                "undo the chmod for every file that it has changed; `ls -lR` on another node shows"
+                    + " the right permissions")
+            .asNotice());
+  }
+
   /** Any problem, as it counts at this feature level. */
   public static ServiceProblem at(int level, ServiceProblem problem) {
     return problem.is(ProblemKind.DEFINITION_EDITED) && level >= FeatureLevel.DERIVED_VERDICT

@@ -111,8 +111,14 @@ public final class ServiceFolder {
   private static void reportEdits(Path service, List<ServiceProblem> problems) throws IOException {
     ServiceMarker marker = ServiceMarker.read(service);
     List<String> edited = marker == null ? List.of() : marker.editedIn(service);
+    for (String name : edited) {
+      if (marker != null && !marker.hasContent(service, name)) {
+        problems.add(DefinitionDrift.problem(service.toString(), edited));
+        return;
+      }
+    }
     if (!edited.isEmpty()) {
-      problems.add(DefinitionDrift.problem(service.toString(), edited));
+      problems.add(DefinitionDrift.otherModes(service.toString(), edited));
     }
   }
 

@@ -7,6 +7,8 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Script;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.node.port.Event;
+import dev.koi.services.ServiceFile;
+import dev.koi.services.ServiceMarker;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -88,6 +90,20 @@ class ServiceFolderTest {
     assertThat(found().keySet()).containsExactly("web");
     assertThat(found("web").scripts()).isEmpty();
     assertThat(scan().complaints()).hasSize(2);
+  }
+
+  @Test
+  void aChmodInAServiceOfTheDefinitionGetsOtherAdviceThanAnEdit() throws IOException {
+    Path start = executable("web/start", "#!/bin/sh\n");
+    Map<String, String> files = Map.of("start", ServiceFile.hashAt(start));
+    ServiceMarker marker = new ServiceMarker("default/web", "", 0, 0, false, Map.of(), files);
+    Files.writeString(start.resolveSibling(ServiceMarker.FILE_NAME), marker.text());
+
+    Files.setPosixFilePermissions(start, PosixFilePermissions.fromString("rwx------"));
+    assertThat(scan().toString()).contains("undo the chmod").doesNotContain("koi export");
+
+    Files.writeString(start, "#!/bin/bash\n");
+    assertThat(scan().toString()).contains("koi export").doesNotContain("undo the chmod");
   }
 
   @Test
