@@ -119,7 +119,9 @@ uint64_t refused_forks(const struct cell *c) {
   char events[64];
   uint64_t count = 0;
   for (int i = 0; i < 2 && board->mode == 1; i++) {
-    read_text(path_of(false, i == 0 ? c->group : "", "", "pids.events"), events, sizeof events);
+    /* The parent's pids.events includes other groups. Before Linux 6.11, the group's has all its refusals. */
+    const char *file = i == 0 ? "pids.events" : "pids.events.local";
+    read_text(path_of(false, i == 0 ? c->group : "", "", file), events, sizeof events);
     if (strncmp(events, "max ", 4) == 0) count += strtoull(events + 4, NULL, 10);
   }
   return count;

@@ -9,6 +9,9 @@
 /* 126 and 127 are how `env` and shells report a program that they could not execute. */
 static bool could_not_run(int code) { return code == NOT_STARTED || code == 126 || code == 127; }
 
+/* Whether a status has run, and has not said master. */
+static bool denies_master(int code) { return code >= 0 && code != 90 && !could_not_run(code); }
+
 /* What a job does next in this stage, after its `kind` ended with `code` (< 0: did not end by itself). */
 static enum kind next(struct job *j, enum stage stage, bool first, int code) {
   #define OR(kind, other) (j->command[kind] != NULL ? kind : (other))
@@ -25,7 +28,7 @@ static enum kind next(struct job *j, enum stage stage, bool first, int code) {
       if (first && j->skipped) return OR(STOP, BAD); /* SAFETY R5: what did not run confirms nothing */
       if (first) return OR(STOP, j->demoted ? GOOD : OR(STATUS, GOOD));
       if (j->kind == STOP) return code == 0 ? GOOD : OR(STATUS, BAD);
-      if (j->command[STOP] == NULL) return code >= 0 && code != 90 ? GOOD : BAD;
+      if (j->command[STOP] == NULL) return denies_master(code) ? GOOD : BAD;
       return code == 91 || code == 92 ? GOOD : BAD;
     case DEMOTE_ALL: /* SAFETY R5 */
       if (first) return j->stopped = false, OR(DEMOTE, OR(STOP, GOOD));
@@ -37,7 +40,7 @@ static enum kind next(struct job *j, enum stage stage, bool first, int code) {
     case ASK_ALL: /* what a promote did that was still at work is done, or never will be */
       if (first) return OR(STATUS, GOOD);
       if (j->kind == STOP) return j->stopped = true, code == 0 ? OR(STATUS, GOOD) : BAD;
-      if (j->stopped) return code >= 0 && code != 90 ? GOOD : BAD;
+      if (j->stopped) return denies_master(code) ? GOOD : BAD;
       return code == 0 || (code >= 91 && code <= 93) ? GOOD : OR(STOP, BAD);
     case NONE: case KILL_PROMOTED: case KILL_ALL: case REST: break;
   }

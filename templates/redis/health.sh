@@ -118,13 +118,13 @@ is_working() {
 
 status_without_answer() {
   [[ $answer != *BUSY\ * ]] || status_when_busy
-  ((asked_code < 125 || asked_code > 127)) || not_started "$answer"
   if ! server_runs; then
     # A master that has crashed must not be restarted in its place: the cluster decides who is current.
     [[ ${KOI_IS_PROMOTED-} == 1 ]] || exit 92
     lacks_room && fail "The server has exited, and the disk of $REDIS_DATA is full."
     fail "The server has exited. See $REDIS_DATA/server.log."
   fi
+  ((asked_code < 125 || asked_code > 127)) || not_started "$answer"
   require_socket "$REDIS_DATA/koi.sock"
   if is_refused; then
     rm -f "$TIMERS.refused-connections"

@@ -350,6 +350,18 @@ class ScriptsTest(ScriptsCase):
         a.demote("lease-lost", 800)
         a.run("./status", code=92)
 
+    def test_a_server_without_its_socket_fails_only_if_it_also_hangs(self):
+        a = self.a
+        self.form()
+        (a.folder / f".s.PGSQL.{a.port}").unlink()
+        os.kill(a.driver(), signal.SIGKILL)
+        self.assertIn("has been removed", a.run("./status", code=90))
+        os.kill(a.postmaster(), signal.SIGSTOP)
+        self.assertRegex(a.run("./status", code=90), "KOI_PROBLEM .* not answering")
+        (a.timers / "silent.since").write_text("-60000\n")
+        self.assertIn("has not answered for 60 s", a.run("./status", code=1))
+        a.demote("lease-lost", 800)
+
     def test_demote_ends_backends_that_outlive_the_postmaster(self):
         a = self.a
         self.form()

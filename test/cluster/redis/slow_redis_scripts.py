@@ -500,6 +500,12 @@ class RoleChangeTest(ScriptsCase):
 
 
 class HealthTest(ScriptsCase):
+    def test_a_server_that_has_ended_is_stopped_also_without_its_client_program(self):
+        self.form(self.b)
+        self.b.run("status", 126, REDIS_CLI="/nonexistent")
+        self.b.crash()
+        self.b.run("status", 92, REDIS_CLI="/nonexistent")
+
     def test_a_server_at_maxclients_lives_and_moves_without_a_loss(self):
         self.form(self.b)
         with self.a.client("koi") as client:

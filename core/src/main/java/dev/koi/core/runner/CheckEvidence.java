@@ -86,6 +86,8 @@ public record CheckEvidence(
       case WAITS_FOR_DISK -> before.waitedForDisk() ? null : byOutcome;
       case RUNNING -> byOutcome;
       case SHORT_OF_PROCESSES -> doubted ? Obstacle.PROCESSES : null;
+      case SHORT_OF_PROCESSES_AND_WAITS_FOR_DISK ->
+          doubted && !before.waitedForDisk() ? Obstacle.PROCESSES : null;
       case SHORT_OF_OPEN_FILES -> doubted ? Obstacle.OPEN_FILES : null;
       case SHORT_OF_MEMORY -> byOutcome == null ? null : Obstacle.MEMORY;
     };

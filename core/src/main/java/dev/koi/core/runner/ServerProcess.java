@@ -19,6 +19,8 @@ public record ServerProcess(long pid, Moment since) {
     WAITS_FOR_DISK,
     /** It runs, but its group or the machine has no room for further processes. */
     SHORT_OF_PROCESSES,
+    /** Both, as when it is busy, or when a stalled disk makes its processes pile up. */
+    SHORT_OF_PROCESSES_AND_WAITS_FOR_DISK,
     SHORT_OF_OPEN_FILES,
     SHORT_OF_MEMORY
   }

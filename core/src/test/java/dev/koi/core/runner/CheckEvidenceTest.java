@@ -100,6 +100,19 @@ class CheckEvidenceTest {
   }
 
   @Test
+  void aShortageExcusesTheCheckOfABusyServerUnlessItsDiskStalls() {
+    promote(ANSWERED);
+    State busy = State.SHORT_OF_PROCESSES_AND_WAITS_FOR_DISK;
+
+    check(new Outcome(LATE, List.of(ASKS), busy, ""));
+    assertThat(isPromoted()).isTrue();
+
+    stage.step(new RunnerInput.DiskStalled(awaitCheck()));
+    check(new Outcome(LATE, List.of(ASKS), busy, ""));
+    assertThat(isPromoted()).isFalse();
+  }
+
+  @Test
   void aShortageDoesNotExcuseAVerdictForEver() {
     promote(ANSWERED);
     var verdict = new Outcome(exit(1), List.of(ASKS), State.SHORT_OF_PROCESSES, "");

@@ -34,12 +34,13 @@ final class ServerLook {
     if (pid != 0 && !runs(stat, Double.parseDouble(words("/proc/uptime", "").getFirst()), age)) {
       return State.NOT_RUNNING;
     }
-    if (pid != 0 && waitsForDisk(process)) {
-      return State.WAITS_FOR_DISK;
-    }
+    boolean waits = pid != 0 && waitsForDisk(process);
     String cgroup = String.join(" ", words(process + "/cgroup", "0::"));
     if (ProcessCounts.isAnyFull(Path.of("/sys/fs/cgroup" + cgroup))) {
-      return State.SHORT_OF_PROCESSES;
+      return waits ? State.SHORT_OF_PROCESSES_AND_WAITS_FOR_DISK : State.SHORT_OF_PROCESSES;
+    }
+    if (waits) {
+      return State.WAITS_FOR_DISK;
     }
     List<String> files = words("/proc/sys/fs/file-nr", "");
     if (files.size() == 3

@@ -334,7 +334,7 @@ final class Takedown {
           yield code == 0 ? new Done(true) : job.or(Use.STATUS, new Done(false));
         }
         boolean objects = job.programs.containsKey(Use.STOP) ? code != 91 && code != 92 : code == 90;
-        yield new Done(code >= 0 && !objects);
+        yield new Done(code >= 0 && !objects && !couldNotRun(code));
       }
       case DEMOTE_ALL -> { // SAFETY R5
         job.isStopped = ended == Use.STOP;
@@ -370,7 +370,7 @@ final class Takedown {
       return code == 0 ? job.or(Use.STATUS, new Done(true)) : new Done(false);
     }
     if (job.isStopped) {
-      return new Done(code >= 0 && code != 90);
+      return new Done(code >= 0 && code != 90 && !couldNotRun(code));
     }
     boolean good = code == 0 || (code >= 91 && code <= 93);
     return good ? new Done(true) : job.or(Use.STOP, new Done(false));

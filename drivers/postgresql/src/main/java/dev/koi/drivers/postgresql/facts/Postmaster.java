@@ -11,7 +11,7 @@ import java.util.Optional;
  * The file postmaster.pid, which the server writes line by line. What is not there yet is 0 or
  * empty.
  */
-public record Postmaster(long pid, String port, String socket, String phase) {
+public record Postmaster(long pid, String port, String socket, String address, String phase) {
 
   public static Postmaster parse(String directory, String text) {
     List<String> lines = new ArrayList<>(Text.lines(text.substring(0, text.lastIndexOf('\n') + 1)));
@@ -22,6 +22,7 @@ public record Postmaster(long pid, String port, String socket, String phase) {
         Text.isNumber(lines.getFirst()) ? Long.parseLong(lines.getFirst()) : 0,
         lines.get(3),
         relative ? directory + "/" + socket : socket,
+        lines.get(5),
         lines.get(7).isBlank() ? "starting" : lines.get(7).strip());
   }
 

@@ -8,6 +8,11 @@ import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.postgresql.facts.Messages;
 import dev.koi.drivers.postgresql.facts.Postmaster;
 import dev.koi.drivers.postgresql.plan.SettingsText;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -16,6 +21,7 @@ import java.util.Optional;
 
 /** Finds, asks and stops the local server. pg_ctl is not used, because it polls every 100 ms. */
 public record Server(Instance pg) {
+  private static final int REACTION_MILLIS = 2000;
 
   /** What postmaster.pid says, whether or not that process lives. */
   public Postmaster lockFile() {
@@ -36,6 +42,27 @@ public record Server(Instance pg) {
 
   public boolean isReady() {
     return running().filter(Postmaster::isReady).isPresent();
+  }
+
+  /**
+   * Whether a connection to its port gets no reaction. A server that works closes one that ends
+   * without a message, and logs nothing.
+   */
+  public boolean ignoresConnections() {
+    Postmaster server = lockFile();
+    if (server.address().isEmpty() || !Text.isNumber(server.port())) {
+      return false;
+    }
+    String host = server.address().equals("*") ? "127.0.0.1" : server.address();
+    try (Socket socket = new Socket(Proxy.NO_PROXY)) {
+      socket.connect(new InetSocketAddress(host, Integer.parseInt(server.port())), REACTION_MILLIS);
+      socket.setSoTimeout(REACTION_MILLIS);
+      socket.shutdownOutput();
+      socket.getInputStream().readAllBytes();
+      return false;
+    } catch (IOException e) {
+      return e instanceof SocketTimeoutException;
+    }
   }
 
   /** Whether it runs, and accepts no connections. */

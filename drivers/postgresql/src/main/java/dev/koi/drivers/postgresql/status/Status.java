@@ -219,6 +219,10 @@ public final class Status {
     if (!server.isReady()) {
       throw new Failure("PostgreSQL has stopped: " + log.crash().orElse(errors));
     }
+    Optional<Path> lost = postmaster.socketFile().filter(Files::notExists);
+    if ((result.couldNotRun() || lost.isPresent()) && server.ignoresConnections()) {
+      return ofSilent(errors);
+    }
     if (result.couldNotRun()) {
       conditions.clear("silent");
       problem(
@@ -227,7 +231,6 @@ public final class Status {
           "repair PostgreSQL's client programs there");
       return unasked("not checked");
     }
-    Optional<Path> lost = postmaster.socketFile().filter(Files::notExists);
     if (lost.isPresent()) {
       conditions.clear("silent");
       problem(
@@ -281,6 +284,10 @@ public final class Status {
               + " has the query");
       return unasked("rejecting koi's query");
     }
+    return ofSilent(errors);
+  }
+
+  private StatusAnswer ofSilent(String errors) {
     String limit = SILENCE_LIMIT.toSeconds() + " s";
     if (conditions.hasLasted("silent", SILENCE_LIMIT)) {
       throw new Failure(

@@ -88,7 +88,7 @@ class ParsersTest {
   @Test
   void aHalfWrittenLockFileIsOfAServerThatStarts() {
     assertThat(Postmaster.parse("/d", "7\n/d\n1\n5432\n.\n*\n1 2\nrea"))
-        .isEqualTo(new Postmaster(7, "5432", "/d/.", "starting"));
+        .isEqualTo(new Postmaster(7, "5432", "/d/.", "*", "starting"));
   }
 
   @ParameterizedTest
