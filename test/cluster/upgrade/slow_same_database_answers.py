@@ -149,7 +149,10 @@ failures
 TWO_LOST = "status\nwhy\nlocal\nreplica list\nreplica backups\nmove default a --timeout 2s"
 
 # A busy machine has notices and events that an idle one lacks.
-BY_CHANCE = [r"(healthy|unlogged rows|drained|maintenance): .*\.problems\[\]"]
+BY_CHANCE = [
+    r"(healthy|unlogged rows|drained|maintenance): .*\.problems\[\]",
+    r"healthy: drill --yes.*\.warnings\[\]",
+]
 
 
 class Cluster(BackupCase):
