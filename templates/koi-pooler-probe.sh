@@ -10,7 +10,7 @@ probe_pooler() {
   answer=$(
     exec "$1" -XqAtw -h "$2" -p "$3" -U koi_pooler -d "dbname=koi_pooler_probe application_name='koi probe'" \
       -c 'SELECT pg_catalog.pg_is_in_recovery()' 2>&1
-  ) || :
+  ) || case $? in 126 | 127) printf '%s\n' "$answer" >&2 && exit 126 ;; esac
   case $answer in
     f | *"
 f") return 0 ;;

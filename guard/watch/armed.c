@@ -12,6 +12,7 @@
 
 #include "../common/frames.h"
 #include "../common/trees.h"
+#include "trial.h"
 
 static const char letters[] = "LDST"; /* of the kinds, in arm.N */
 
@@ -143,6 +144,7 @@ bool serve_guard(char kind, uint64_t id, unsigned char *body, size_t length) {
   switch (kind) {
     case 'A': return arm_and_say(w, epoch, false), true;
     case 'D': return disarm(w), say_epoch('D', w, epoch, ""), true;
+    case 'T': return begin_trial(), true;
     case 'C': return w->forced |= mine, true;
     case 'R':
       if (mine && cell_of(w)->phase == UNCONFIRMED) stop_scripts(w), w->stage = NONE;

@@ -27,6 +27,7 @@
 #include "reboot.h"
 #include "shutdown.h"
 #include "suspension.h"
+#include "trial.h"
 
 #define LONGEST_PAUSE (100 * MILLI)
 
@@ -269,7 +270,7 @@ static bool is_daemon_gone(bool signalled) {
 }
 
 static void end_child(pid_t pid, int status) {
-  if (end_freezer(pid, status)) return;
+  if (end_freezer(pid, status) || end_trial(pid, status)) return;
   if (pid != holder) return end_job(pid, status);
   holder = 0;
   if (WIFEXITED(status)) complain("cannot start the process that keeps it open");

@@ -125,6 +125,8 @@ class DisasterScenarios:
         print(self.site["a"].run("koi", "status", *CONF).stdout, file=sys.stderr)
         refused = self.site["a"].run("koi", "elect", "--accept-data-loss", *CONF)
         self.assertIn("has taken over", refused.stdout)
+        refused = self.site["d"].run("koi", "rejoin", "--yes", *CONF)
+        self.assertIn("this node has taken over from the main site", refused.stdout)
         lost = self.lost_rows(old_writer, "d")
         self.assertNotEqual([], lost)
 

@@ -263,6 +263,7 @@ final class Life implements SimProcess.Parent, Daemon {
           Event.Resolved _,
           Event.Joined _,
           Event.ResourcesChecked _,
+          Event.FilesChecked _,
           Event.Asked _,
           Event.Reload _,
           Event.PackageRead _,
@@ -292,6 +293,7 @@ final class Life implements SimProcess.Parent, Daemon {
       case Event.Unread u -> u.why().hashCode();
       case Event.Resolved r -> r.hashCode();
       case Event.Joined j -> j.hashCode();
+      case Event.FilesChecked _ -> 0;
       case Event.ResourcesChecked r -> r.hashCode();
       case Event.Asked a -> a.connection() * 31 + ApiJson.write(a.request()).hashCode();
       case Event.HungUp h -> h.connection();

@@ -102,7 +102,8 @@ final class SimProbes {
                             : result.of(call.services().getLast().name())));
               }
             };
-        stage.after(chance.millis(10, 80), () -> perform(ticket, node, call, end));
+        long takes = call.step() == ProbeCall.Step.ROUTINE ? LOOK : chance.millis(10, 80);
+        stage.after(takes, () -> perform(ticket, node, call, end));
       }
 
       @Override
@@ -150,6 +151,9 @@ final class SimProbes {
                   ? ProbeCall.Result.failed("simulated: it would lose rows")
                   : dumping.contains(node.name()) ? ProbeCall.Result.waiting("a dump") : WELL);
       case SUCCESSOR, MASTER, CANCEL -> end.accept(prepare(node, call.step()));
+      case ROUTINE ->
+          end.accept(
+              unfit.contains(node.name()) ? ProbeCall.Result.failed("a locale is missing") : WELL);
       case RESUME -> {
         clientsPaused &= poolerDown;
         end.accept(clientsPaused ? ProbeCall.Result.waiting("the pooler is down") : WELL);

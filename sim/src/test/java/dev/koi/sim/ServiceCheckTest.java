@@ -15,12 +15,16 @@ import dev.koi.wire.api.ChangeAnswer;
 import dev.koi.wire.api.ChangeRequest;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.EventsRequest;
+import dev.koi.wire.api.EvidenceView;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import dev.koi.wire.api.StatusView;
+import dev.koi.wire.api.Verdict;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -84,6 +88,51 @@ class ServiceCheckTest {
             RolloutOptions.DEFAULT,
             ChangeRequest.ANY);
     return answer(then -> client.change(request, Bundle.EMPTY, then));
+  }
+
+  private StatusView status() {
+    return Objects.requireNonNull(ask(Request.of(Command.STATUS)).status());
+  }
+
+  @Test
+  void aStandbyThatWouldFailAMoveEndsOkAndMovesNothing() {
+    add(VIP);
+    cluster.pass(Duration.ofSeconds(10));
+    assertThat(status().verdict()).isEqualTo(Verdict.OK);
+
+    probes.unfit.add(standby);
+    cluster.pass(Duration.ofSeconds(125));
+
+    assertThat(status().verdict()).isEqualTo(Verdict.DEGRADED);
+    assertThat(status().problems())
+        .filteredOn(each -> each.is(ProblemKind.PROOF_MISSING))
+        .extracting(each -> each.node() + ": " + each.text())
+        .containsExactly(
+            standby + ": no proof that it could take over default: a locale is missing");
+    assertThat(cluster.master()).isEqualTo(home);
+
+    probes.unfit.clear();
+    cluster.pass(Duration.ofSeconds(11));
+    assertThat(status().verdict()).isEqualTo(Verdict.OK);
+  }
+
+  @Test
+  void aMasterThatNoClientHasUsedIsNeverOk() {
+    probes.unusable.add(home);
+    add(VIP, "probe \"tcp 80\"\nprobe_interval 1h");
+
+    for (int i = 0; i < 30; i++) {
+      assertThat(status().verdict()).isEqualTo(Verdict.DEGRADED);
+      cluster.pass(Duration.ofSeconds(1));
+    }
+
+    probes.unusable.clear();
+    cluster.pass(Duration.ofSeconds(4));
+    assertThat(status().verdict()).isEqualTo(Verdict.OK);
+    assertThat(status().evidence())
+        .filteredOn(each -> each.kind().equals("client") && each.state().equals("proven"))
+        .extracting(EvidenceView::claim)
+        .contains("the master of default serves a new client at 10.9.0.100");
   }
 
   @Test

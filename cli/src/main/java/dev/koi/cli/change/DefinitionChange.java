@@ -124,12 +124,33 @@ public final class DefinitionChange {
                + " above is what you want, write `revision %2$d` in the file, or remove that line")
               .formatted(exported, log.current()));
     }
+    if (exported == null) {
+      askIfOutdated(log, wanted);
+    }
     takeAuthority(file);
     int code = propose(log, wanted, -1, "");
     if (code == ExitCode.DONE && log.current() == 0 && intent() == ChangeRequest.Intent.COMMIT) {
       report.say("`koi doctor` lists what production still lacks.");
     }
     return code;
+  }
+
+  /** A file without the line {@code revision} may lack what a colleague has just applied. */
+  private void askIfOutdated(DefinitionLog log, Definition wanted) throws Refused {
+    Revision previous = log.previous();
+    Revision current = log.currentRevision();
+    try {
+      if (previous != null
+          && DefinitionDiff.undoesBesideOtherChanges(
+              client.hidden(previous), client.hidden(current), client.cipher().hide(wanted))) {
+        String by = current.by() == null ? "" : ", by " + current.by();
+        String what = "revision %d (%s%s)".formatted(current.number(), current.summary(), by);
+        report.warn("this file also undoes " + what + "; `koi export` prints a file that has it");
+        question = "undo " + what;
+      }
+    } catch (IOException e) {
+      report.warn(e.getMessage() + "; the file is not compared with the revision before");
+    }
   }
 
   /**

@@ -72,4 +72,10 @@ final class DistantTakeover {
         ? "koi cannot tell which writes this node lacks: it has no recent answer of a master.\n"
         : String.join("", known);
   }
+
+  /** A distant node has a vote, and so can lead, only after it has taken over. */
+  static boolean hasTakenOver(StatusView status, String node) {
+    return node.equals(status.leader())
+        && status.nodes().stream().anyMatch(each -> each.name().equals(node) && each.distant());
+  }
 }

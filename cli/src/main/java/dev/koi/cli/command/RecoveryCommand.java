@@ -17,6 +17,7 @@ import dev.koi.config.recovery.StoreFolder;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.ExitCode;
+import dev.koi.wire.api.LocalView;
 import dev.koi.wire.api.MembersView;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
@@ -364,8 +365,17 @@ abstract class RecoveryCommand implements Callable<Integer>, Documented {
     }
 
     @Override
-    Intent check(Path stateFolder, @Nullable EtcdConfig etcd) {
+    Intent check(Path stateFolder, @Nullable EtcdConfig etcd) throws Steps.Failed {
       StatusView status = etcd == null ? steps.ask(Request.of(Command.STATUS)).status() : null;
+      LocalView local = status == null ? null : steps.ask(Request.of(Command.LOCAL)).local();
+      if (status != null && local != null && DistantTakeover.hasTakenOver(status, local.name())) {
+        throw new Steps.Failed(
+            Refusal.NOT_ELIGIBLE,
+            "this node has taken over from the main site, and without its store no node would"
+                + " serve. Nothing is changed.\n"
+                + "next: run `koi rejoin` on the voters of the main site. To give the takeover and"
+                + " its writes up instead, stop koinode here first");
+      }
       boolean works =
           status != null
               && status.leader() != null

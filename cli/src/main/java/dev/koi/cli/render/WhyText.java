@@ -1,8 +1,10 @@
 package dev.koi.cli.render;
 
 import dev.koi.cli.render.Table.Cell;
+import dev.koi.wire.api.EvidenceView;
 import dev.koi.wire.api.WhyView;
 import java.util.List;
+import java.util.Objects;
 
 /** {@code koi why}. */
 public final class WhyText {
@@ -20,6 +22,7 @@ public final class WhyText {
         nodes.row(List.of(Cell.of(node.node()), eligible, Cell.of(node.reason())));
       }
       nodes.appendAsSection(out, look);
+      proofs(Objects.requireNonNullElse(group.evidence(), List.of())).appendAsSection(out, look);
       out.append(group.blockers().isEmpty() ? "" : "\n");
       for (WhyView.Blocker blocker : group.blockers()) {
         paragraph(out, "! ", blocker.text(), look);
@@ -29,6 +32,20 @@ public final class WhyText {
       }
     }
     return out.isEmpty() ? "This cluster has no group.\n" : out.toString();
+  }
+
+  private static Table proofs(List<EvidenceView> evidence) {
+    Table table = new Table(List.of("NODE", "PROOF", "OF WHAT")).foldingTheLast();
+    for (EvidenceView each : evidence) {
+      Long age = each.ageMillis();
+      Cell state =
+          each.state().equals(EvidenceView.PROVEN) && age != null
+              ? Cell.of(Ages.text(age) + " ago", Ink.GOOD)
+              : Cell.of(each.state(), Ink.DOUBTFUL);
+      String text = each.claim() + (each.why() == null ? "" : ": " + each.why());
+      table.row(List.of(Cell.of(Objects.toString(each.node(), "-")), state, Cell.of(text)));
+    }
+    return table;
   }
 
   /** The text behind a prefix, folded to the terminal's width. */

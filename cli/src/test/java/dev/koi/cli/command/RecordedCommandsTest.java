@@ -234,7 +234,9 @@ class RecordedCommandsTest {
         case WHY ->
             Response.why(
                 new WhyView(
-                    1, List.of(new WhyView.Group("db", "a", "a is master", List.of(), List.of()))));
+                    1,
+                    List.of(
+                        new WhyView.Group("db", "a", "a is master", List.of(), List.of(), null))));
         case FAILOVERS -> Response.failovers(new FailoversView(1, List.of(), List.of()));
         case SIMULATE ->
             Response.simulate(

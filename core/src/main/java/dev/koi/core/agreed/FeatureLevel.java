@@ -114,6 +114,9 @@ public final class FeatureLevel {
   /** A master that keeps being suspended reports that, and is replaced. */
   public static final int UNSTEADY_MASTERS = 7;
 
+  /** The verdict OK needs recent proofs, which every node of this level gives. */
+  public static final int PROOFS = 7;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 7;
 

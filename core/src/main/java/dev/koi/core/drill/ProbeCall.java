@@ -1,14 +1,16 @@
 package dev.koi.core.drill;
 
+import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.service.VipAddress;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,6 +51,8 @@ public record ProbeCall(
     VERIFY,
     /** The script {@code prepare} says whether this standby could serve within seconds. */
     SUCCESSOR,
+    /** The same without a move, for the proof. It does not judge a backlog. */
+    ROUTINE,
     /** It does the master's part of a planned move. */
     MASTER,
     /** It undoes that part, because the group stays. */
@@ -58,11 +62,16 @@ public record ProbeCall(
 
     /** As a script is told. */
     public String word() {
-      return (asksConsent() ? ALLOW : this).name().toLowerCase(Locale.ROOT);
+      Step told = asksConsent() ? ALLOW : this == ROUTINE ? SUCCESSOR : this;
+      return told.name().toLowerCase(Locale.ROOT);
     }
 
     public boolean prepares() {
-      return this == SUCCESSOR || this == MASTER || this == CANCEL || this == RESUME;
+      return checksSuccessor() || this == MASTER || this == CANCEL || this == RESUME;
+    }
+
+    public boolean checksSuccessor() {
+      return this == SUCCESSOR || this == ROUTINE;
     }
 
     public boolean asksConsent() {
@@ -80,6 +89,7 @@ public record ProbeCall(
    * @param awaited what a move should wait for, as a probe or {@code prepare} has named it
    * @param failed the service that the failure is of; null if that is not known
    * @param unprobed why a service that has a probe cannot be probed; null if none says so
+   * @param unchecked whether the failure is that of the check, which could not run
    */
   public record Result(
       @Nullable String failure,
@@ -89,7 +99,8 @@ public record ProbeCall(
       @Nullable String newestCommit,
       List<String> awaited,
       @Nullable ServiceName failed,
-      @Nullable String unprobed) {
+      @Nullable String unprobed,
+      boolean unchecked) {
 
     public Result {
       awaited = List.copyOf(awaited);
@@ -103,7 +114,7 @@ public record ProbeCall(
         @Nullable Long found,
         @Nullable String newestCommit,
         List<String> awaited) {
-      this(failure, probed, written, found, newestCommit, awaited, null, null);
+      this(failure, probed, written, found, newestCommit, awaited, null, null, false);
     }
 
     /** Of a call that names nothing to wait for. */
@@ -120,11 +131,18 @@ public record ProbeCall(
     public Result of(ServiceName service) {
       return failure == null
           ? this
-          : new Result(failure, probed, written, found, newestCommit, awaited, service, unprobed);
+          : new Result(
+              failure, probed, written, found, newestCommit, awaited, service, unprobed, unchecked);
     }
 
     public Result withUnprobed(@Nullable String why) {
-      return new Result(failure, probed, written, found, newestCommit, awaited, failed, why);
+      return new Result(
+          failure, probed, written, found, newestCommit, awaited, failed, why, unchecked);
+    }
+
+    public Result withUnchecked(boolean is) {
+      return new Result(
+          failure, probed, written, found, newestCommit, awaited, failed, unprobed, is);
     }
 
     public static Result waiting(String what) {
@@ -151,15 +169,34 @@ public record ProbeCall(
 
   /** The address that clients use; null if that is the master's own. */
   public static @Nullable String addressOf(List<Service> services) {
-    Stream<String> named =
-        services.stream().flatMap(each -> Stream.ofNullable(each.options().probing().address()));
-    Stream<String> virtual =
-        services.stream()
-            .flatMap(
-                each ->
-                    each.options().type() instanceof ServiceType.Vip vip
-                        ? vip.addresses().stream().map(VipAddress::address)
-                        : Stream.empty());
-    return Stream.concat(named, virtual).findFirst().orElse(null);
+    return addressesOf(services, List.of()).stream().findFirst().orElse(null);
+  }
+
+  /**
+   * The {@code probe_address}, or else all virtual IPs. A master at another site has its own, which
+   * are among the {@code resources} that it reports.
+   */
+  public static List<String> addressesOf(List<Service> services, Collection<String> resources) {
+    List<VipAddress> own = new ArrayList<>();
+    for (Service each : services) {
+      String named = each.options().probing().address();
+      if (named != null) {
+        return List.of(named);
+      }
+      if (each.options().type() instanceof ServiceType.Vip vip) {
+        own.addAll(vip.addresses());
+      }
+    }
+    List<String> ofMaster =
+        resources.stream()
+            .map(Leftover::named)
+            .filter(each -> each.kind() == Leftover.Kind.ADDRESS)
+            .map(Leftover::key)
+            .toList();
+    boolean differs =
+        !own.isEmpty()
+            && !ofMaster.isEmpty()
+            && own.stream().noneMatch(each -> ofMaster.contains(each.key()));
+    return differs ? ofMaster : own.stream().map(VipAddress::address).toList();
   }
 }

@@ -10,9 +10,12 @@ public final class ProbeWatch {
 
   private static final int FAILURES_IN_A_ROW = 3;
   private static final Duration RETRY = Duration.ofSeconds(2);
+  private static final Duration FIRST_PROBE = Duration.ofSeconds(1);
+  private static final Duration LONGEST_START = Duration.ofSeconds(15);
 
   private Epoch epoch = Epoch.NONE;
   private Moment due;
+  private Moment countsFrom;
   private int failures;
   private @Nullable String failure;
 
@@ -21,6 +24,7 @@ public final class ProbeWatch {
 
   public ProbeWatch(Moment now) {
     due = now;
+    countsFrom = Moment.ofMillis(0).min(now);
   }
 
   /** Returns whether the group has another master than before. */
@@ -44,12 +48,27 @@ public final class ProbeWatch {
     due = until;
   }
 
+  /** Probes at once, for the proof. A service that has just begun may fail meanwhile. */
+  public void hurry(Duration interval, Moment now) {
+    due = now.plus(FIRST_PROBE);
+    countsFrom = now.plus(interval.compareTo(LONGEST_START) < 0 ? interval : LONGEST_START);
+  }
+
+  /** A probe could not run, which says nothing about the service. */
+  public void skipped(Moment now) {
+    due = now.plus(RETRY);
+  }
+
   public Moment due() {
     return due;
   }
 
   /** A probe has ended, with this failure or without one. */
   public void ended(@Nullable String why, Duration interval, Moment now) {
+    if (why != null && now.isBefore(countsFrom)) {
+      due = now.plus(FIRST_PROBE);
+      return;
+    }
     failures = why == null ? 0 : failures + 1;
     if (why == null) {
       failure = null;

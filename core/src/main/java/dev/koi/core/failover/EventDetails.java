@@ -83,6 +83,7 @@ public final class EventDetails {
       return switch (demotes.why()) {
         case RECALLED -> "";
         case UNFIT -> Cause.SERVICE_FAILED.word();
+        case NO_STANDBY_HERE -> Cause.STANDBY_OF.word();
         case STOPPING -> Cause.STOP.word();
         case LAPSED, REVOKED -> Cause.LEASE_LOST.word();
       };

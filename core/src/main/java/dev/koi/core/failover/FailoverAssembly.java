@@ -586,6 +586,7 @@ public final class FailoverAssembly {
               ? object.equals("stop") && words.contains(group.text())
               : verb.equals("stop") && ofNode && (scope == null || ofGroup);
       case FAILBACK,
+          STANDBY_OF,
           SETTINGS,
           NODE_LOST,
           DAEMON_LOST,

@@ -6,12 +6,14 @@ import java.util.List;
 
 /**
  * What only a node itself can know about its disk, files, network and guards. It may lead to a
- * move, but no proof depends on it.
+ * move, but no safety rule depends on it.
  *
  * @param limitations optional privileges that the node runs without
  * @param unsteady whether it keeps losing its leader
+ * @param evidence its part of the proofs behind the verdict
  */
-public record NodeHealth(List<Finding> findings, List<String> limitations, boolean unsteady) {
+public record NodeHealth(
+    List<Finding> findings, List<String> limitations, boolean unsteady, List<Evidence> evidence) {
 
   /** Of a healthy node, and of a version that does not report its health. */
   public static final NodeHealth NONE = new NodeHealth(List.of(), List.of());
@@ -19,6 +21,11 @@ public record NodeHealth(List<Finding> findings, List<String> limitations, boole
   public NodeHealth {
     findings = List.copyOf(findings);
     limitations = List.copyOf(limitations);
+    evidence = List.copyOf(evidence);
+  }
+
+  public NodeHealth(List<Finding> findings, List<String> limitations, boolean unsteady) {
+    this(findings, limitations, unsteady, List.of());
   }
 
   public NodeHealth(List<Finding> findings, List<String> limitations) {

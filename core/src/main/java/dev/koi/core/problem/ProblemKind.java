@@ -635,6 +635,12 @@ public enum ProblemKind {
       NOTICE,
       "A scheduled drill could not begin.",
       "koi tries again while the drill's window is open. Remove the cause if it lasts."),
+  PROOF_MISSING(
+      WARNING,
+      "One of the proofs that the verdict OK needs has failed, is too old, or has not been made"
+          + " yet. koi moves and stops nothing for it.",
+      "Wait a few seconds after a move or a start. Otherwise remove the cause that it names; `koi"
+          + " why` lists all proofs."),
   PROBE_NOT_SET_UP(
       NOTICE,
       "A service has `probe_interval`, but its probe is missing, cannot be set up, or has no port"

@@ -71,6 +71,7 @@ final class NodeWords {
     return switch (why) {
       case RECALLED -> "the leader asked for it";
       case UNFIT -> "its services failed, or cannot be promoted";
+      case NO_STANDBY_HERE -> "it follows a standby (standby_of)";
       case STOPPING -> "this node is stopping";
       case LAPSED -> "the lease was not renewed in time";
       case REVOKED -> "the leader revoked the lease";

@@ -109,6 +109,9 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
     /** The group's services have failed on one master after the other. */
     record KeepsFailing(GroupName group) implements Cause {}
 
+    /** A proof that OK needs has failed, is too old, or is not there yet. */
+    record Unproven(ProofStanding proof) implements Cause {}
+
     record AllGuardsLate() implements Cause {}
 
     /** It is silent, starting, failed or cleaning up. */
@@ -245,11 +248,34 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
 
   /** With the groups that keep failing, which the present state does not show. */
   public static Assessment of(Facts facts, List<GroupName> failing) {
+    return of(facts, failing, List.of());
+  }
+
+  /** And with the proofs. A gap is left out if another cause may explain it. */
+  public static Assessment of(Facts facts, List<GroupName> failing, List<ProofStanding> proofs) {
     List<Cause> causes = causes(facts);
     failing.forEach(group -> causes.add(new Cause.KeepsFailing(group)));
-    List<Cause> notices = causes.stream().filter(cause -> isNotice(cause, facts.agreed())).toList();
+    List<Cause> notices =
+        causes.stream()
+            .filter(cause -> isNotice(cause, facts.agreed()) || isAloneByChoice(cause, facts))
+            .toList();
     causes.removeAll(notices);
+    boolean unexplained = causes.isEmpty();
+    for (ProofStanding gap : ProofStanding.gaps(proofs)) {
+      boolean isFault = gap.state() != ProofStanding.State.MISSING;
+      if (unexplained || (isFault && !facts.faulty().contains(gap.node()))) {
+        causes.add(new Cause.Unproven(gap));
+      }
+    }
     return new Assessment(level(facts, causes), causes, notices);
+  }
+
+  /** A cluster of one node has no standby that its writes could be on. */
+  private static boolean isAloneByChoice(Cause cause, Facts facts) {
+    return cause instanceof Cause.ReplicationRisk(_, Risk.Unprotected _)
+        && facts.agreed().level() >= FeatureLevel.PROOFS
+        && facts.electors().known() == 1
+        && facts.heard().peers().size() == 1;
   }
 
   private static boolean isNotice(Cause cause, Agreed agreed) {

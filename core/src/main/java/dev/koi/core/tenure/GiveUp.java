@@ -6,6 +6,8 @@ public enum GiveUp {
   RECALLED,
   /** Its services failed, or cannot be promoted. */
   UNFIT,
+  /** It may only run beside a standby of another group, which this node no longer has. */
+  NO_STANDBY_HERE,
   /** The daemon stops, or its services by order. */
   STOPPING,
   /** Nobody confirmed the lease in time. */

@@ -197,6 +197,11 @@ public record LeaseHolder(
     return with(tenure.giveUp(GiveUp.UNFIT));
   }
 
+  /** The key {@code standby_of} no longer allows this node to hold the group. */
+  public LeaseHolder followStandby() {
+    return with(tenure.giveUp(GiveUp.NO_STANDBY_HERE));
+  }
+
   /** Whether the guards have suspended the group, or are due to (SAFETY S3). */
   public boolean isSuspended(Suspension suspension, Moment now) {
     RunnerLease lease = tenure.lease();

@@ -67,7 +67,7 @@ public final class ExplainHandler implements RequestHandler {
     this.survey = survey;
     this.rollingOut = rollingOut;
     this.pair = new PairProblems(cluster, health);
-    this.why = new WhyBuilder(cluster, clock, recorder, pair);
+    this.why = new WhyBuilder(cluster, clock, recorder, pair, status);
   }
 
   @Override

@@ -83,6 +83,7 @@ import dev.koi.node.port.Measurements;
 import dev.koi.node.port.Ports;
 import dev.koi.node.probe.GroupProbes;
 import dev.koi.node.probe.ProbeMonitor;
+import dev.koi.node.probe.ProofMonitor;
 import dev.koi.node.quorum.Agreement;
 import dev.koi.node.quorum.Backend;
 import dev.koi.node.quorum.Confirmer;
@@ -155,6 +156,7 @@ final class DaemonAssembly {
   final Neighbourhood neighbourhood;
   final Connectivity connectivity;
   final HealthMonitor health;
+  final ProofMonitor proofs;
   final ProblemEvents problemEvents;
   final Onlooker onlooker;
 
@@ -455,7 +457,10 @@ final class DaemonAssembly {
               cluster, faults, links, post, ports.clock(), examiner, jobs, delays, updates));
       components.register(new AlertTestHandler(self, examiner, jobs));
     }
-    components.register(new ProbeMonitor(cluster, groupProbes));
+    ProbeMonitor clients = new ProbeMonitor(cluster, groupProbes);
+    components.register(clients);
+    proofs = new ProofMonitor(cluster, groupProbes, clients, health, ports, jobs);
+    components.register(proofs);
     components.register(new DrillTimer(cluster, groupProbes, calls, ports.clock()));
   }
 

@@ -72,6 +72,7 @@ final class Dispatcher {
 
       case Event.Resolved r -> node.neighbourhood.resolved(r);
       case Event.Joined j -> node.neighbourhood.joined(j);
+      case Event.FilesChecked _ -> node.proofs.filesChecked(now);
       case Event.ResourcesChecked r -> node.health.resources(r.lost());
       case Event.Asked a -> due = node.router.asked(a.connection(), withNodeName(a.request()), now);
       case Event.HungUp h -> node.router.hungUp(h.connection());

@@ -74,7 +74,7 @@ final class LogLevels {
     return switch (reason) {
       case HolderReason.Demotes d ->
           switch (d.why()) {
-            case RECALLED, STOPPING -> Level.INFO;
+            case RECALLED, NO_STANDBY_HERE, STOPPING -> Level.INFO;
             case UNFIT, LAPSED, REVOKED -> Level.WARN;
           };
       case HolderReason.Revoked _, HolderReason.GuardsDemoted _ -> Level.WARN;

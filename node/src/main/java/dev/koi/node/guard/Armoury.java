@@ -303,6 +303,7 @@ final class Armoury implements Watchman.Events {
           disarmed(guard, slot, new Epoch(d.epoch()));
         }
       }
+      case GuardReport.Tried _ -> {}
       case GuardReport.Entered _ -> tellPhases();
       case GuardReport.Said s -> words.accept(new GuardWord.Said(guard.index, s.text()));
     }

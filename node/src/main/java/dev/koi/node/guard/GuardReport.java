@@ -19,6 +19,9 @@ sealed interface GuardReport {
   /** Which phase it is, the cell says. */
   record Entered(int cell) implements GuardReport {}
 
+  /** The failure of a trial is empty if it has passed. */
+  record Tried(String failure) implements GuardReport {}
+
   record Said(String text) implements GuardReport {}
 
   /** What a frame says; null if it is none of the above. */
@@ -26,6 +29,9 @@ sealed interface GuardReport {
     ByteBuffer body = ByteBuffer.wrap(frame.body());
     if (frame.kind() == 'H') {
       return new Hello(text(body).lines().toList());
+    }
+    if (frame.kind() == 'T') {
+      return new Tried(text(body));
     }
     if (frame.kind() == 'M') {
       return new Said(text(body));

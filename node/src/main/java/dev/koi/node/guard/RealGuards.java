@@ -12,6 +12,7 @@ import dev.koi.node.guard.Cells.Vital;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.GuardWord;
 import dev.koi.node.port.Guards;
+import dev.koi.node.port.SelfCheck;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -74,6 +75,7 @@ public final class RealGuards implements Guards, AutoCloseable {
   private final Worker worker;
   private final Armoury armoury;
   private final CutStallWatch stalls;
+  private final GuardTrial trial;
   private final List<Watchman> guards = new ArrayList<>();
   private final CountDownLatch hellos = new CountDownLatch(GUARDS);
   private volatile boolean ended;
@@ -109,6 +111,7 @@ public final class RealGuards implements Guards, AutoCloseable {
       guards.add(new Watchman(i, plan, cells, worker, counted(armoury)));
     }
     armoury.guards(guards);
+    this.trial = new GuardTrial(guards, worker, inbox);
   }
 
   /**
@@ -313,6 +316,11 @@ public final class RealGuards implements Guards, AutoCloseable {
   }
 
   @Override
+  public SelfCheck trial() {
+    return trial;
+  }
+
+  @Override
   public Watch watch(Moment now) {
     long k = cells.get(Head.K);
     long silent = Long.MAX_VALUE;
@@ -393,12 +401,15 @@ public final class RealGuards implements Guards, AutoCloseable {
         listener.heard(guard, report);
         if (report instanceof GuardReport.Hello) {
           hellos.countDown();
+        } else if (report instanceof GuardReport.Tried(String failure)) {
+          trial.answered(guard.index, failure);
         }
       }
 
       @Override
       public void lost(Watchman guard, String why, boolean forGood) {
         listener.lost(guard, why, forGood);
+        trial.answered(guard.index, "is lost: " + why);
       }
     };
   }

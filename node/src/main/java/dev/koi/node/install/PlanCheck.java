@@ -47,6 +47,7 @@ final class PlanCheck {
 
   private static final String FOLDER = "check";
   private static final String VALIDATE = "validate";
+  private static final String CAUTION = "KOI_CAUTION ";
 
   private final CopyPlan plan;
   private final ServicePlanner planner;
@@ -150,8 +151,14 @@ final class PlanCheck {
         }
       }
       warnings.addAll(validate(service, wanted, staged));
-      warnings.forEach(
-          warning -> plan.warnings.add(NodePlan.about(service.place(), real.apply(warning))));
+      for (String warning : warnings.stream().map(real).toList()) {
+        if (warning.startsWith(CAUTION)) {
+          plan.caution(
+              "service " + wanted.definition().name() + " " + warning.substring(CAUTION.length()));
+        } else {
+          plan.warnings.add(NodePlan.about(service.place(), warning));
+        }
+      }
     } catch (TemplateException e) {
       throw new TemplateException(real.apply(String.valueOf(e.getMessage())));
     }

@@ -16,6 +16,7 @@ import dev.koi.node.port.Prober;
 import dev.koi.node.real.ImmediateExit;
 import dev.koi.services.AddressChecks;
 import dev.koi.services.ServiceUser;
+import dev.koi.services.TemplateStamp;
 import dev.koi.services.definition.ServiceScript;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -47,6 +49,7 @@ public final class ServiceProber implements Prober, AutoCloseable {
   private static final Duration DISCARD_RETRY = Duration.ofMinutes(1);
   private static final int KILLED = 137;
   private static final int NOT_READY = 93;
+  private static final Set<Integer> COULD_NOT_RUN = Set.of(126, 127);
 
   private static final ProbeCall.Result NOTHING =
       new ProbeCall.Result(null, false, false, null, null);
@@ -59,6 +62,10 @@ public final class ServiceProber implements Prober, AutoCloseable {
   private final Supplier<Stream<Path>> promotionWrites;
 
   private final Consumer<Event> inbox;
+  private final Consumer<String> log;
+
+  /** The last line of each service's routine check that has failed, by the service's folder. */
+  private final Map<String, String> logged = new ConcurrentHashMap<>();
 
   /** Also the lock that keeps a late discard away from the next restore. */
   private final UnfinishedRestores unfinished;
@@ -69,11 +76,16 @@ public final class ServiceProber implements Prober, AutoCloseable {
 
   /** For calls that prepare no move. */
   public ServiceProber(Supplier<NodeName> node, Path stateDir, Consumer<Event> inbox) {
-    this(node, stateDir, () -> stateDir, inbox);
+    this(node, stateDir, () -> stateDir, inbox, _ -> {});
   }
 
   public ServiceProber(
-      Supplier<NodeName> node, Path stateDir, Supplier<Path> runDir, Consumer<Event> inbox) {
+      Supplier<NodeName> node,
+      Path stateDir,
+      Supplier<Path> runDir,
+      Consumer<Event> inbox,
+      Consumer<String> log) {
+    this.log = log;
     this.promotionWrites = () -> Stream.of(stateDir, runDir.get());
     this.unfinished = new UnfinishedRestores(stateDir);
     this.node = node;
@@ -158,7 +170,7 @@ public final class ServiceProber implements Prober, AutoCloseable {
 
   /** Asks the services in turn, until one fails. It blocks. */
   ProbeCall.Result perform(ProbeCall call) {
-    if (call.step() == ProbeCall.Step.SUCCESSOR) {
+    if (call.step().checksSuccessor()) {
       Optional<Path> refused =
           promotionWrites
               .get()
@@ -174,7 +186,7 @@ public final class ServiceProber implements Prober, AutoCloseable {
       try {
         one = perform(call, service);
       } catch (IOException e) {
-        one = ProbeCall.Result.failed(Words.of(e));
+        one = ProbeCall.Result.failed(Words.of(e)).withUnchecked(true);
       }
       all =
           new ProbeCall.Result(
@@ -194,6 +206,7 @@ public final class ServiceProber implements Prober, AutoCloseable {
                                       call.step().prepares() ? service.name() + ": " + what : what))
                       .toList())
               .of(service.name())
+              .withUnchecked(one.unchecked())
               .withUnprobed(
                   one.unprobed() == null ? all.unprobed() : service.name() + ": " + one.unprobed());
       // A later service must not pause its clients while an earlier one is not ready.
@@ -247,8 +260,7 @@ public final class ServiceProber implements Prober, AutoCloseable {
   }
 
   private ProbeCall.Result prepare(ProbeCall call, ProbeCall.Service service) throws IOException {
-    if (call.step() == ProbeCall.Step.SUCCESSOR
-        && service.options().type() instanceof ServiceType.Vip vip) {
+    if (call.step().checksSuccessor() && service.options().type() instanceof ServiceType.Vip vip) {
       addresses.requireTakeover(vip, service.options().environment(), call.address());
       if (service.options().prepareTimeout().isZero()) {
         return NOTHING;
@@ -258,8 +270,14 @@ public final class ServiceProber implements Prober, AutoCloseable {
       return ProbeCall.Result.failed(
           Path.of(service.folder(), ServiceOptions.PREPARE) + " is missing or not executable");
     }
+    boolean routine = call.step() == ProbeCall.Step.ROUTINE;
+    if (routine && !isOfTemplate(Path.of(service.folder()))) {
+      return NOTHING.withUnprobed("its own script prepare runs only before a planned move");
+    }
     Map<String, String> variables =
         Map.of(
+            "KOI_ROUTINE",
+            routine ? "1" : "",
             "KOI_PREPARE",
             call.step().word(),
             "KOI_EPOCH",
@@ -270,6 +288,20 @@ public final class ServiceProber implements Prober, AutoCloseable {
             call.address());
     return script(
         call, service, ServiceOptions.PREPARE, variables, service.options().prepareTimeout());
+  }
+
+  private static boolean isOfTemplate(Path folder) throws IOException {
+    TemplateStamp stamp = TemplateStamp.read(folder).orElse(null);
+    return stamp != null && stamp.matches(folder, ServiceOptions.PREPARE);
+  }
+
+  /** Everyone reads the proofs, so what a server has said goes only to the log. */
+  private String published(ProbeCall.Service service, String line, ProbeProcess.Failure ending) {
+    if (!line.equals(logged.put(service.folder(), line))) {
+      log.accept("The routine check of " + service.name() + " has not passed: " + line);
+    }
+    String words = "its script prepare " + ending.words();
+    return ending.code() == null ? words : words + ": " + line.split("[.:] |\\.$", 2)[0];
   }
 
   private ProbeCall.Result restore(ProbeCall call, ProbeCall.Service service) throws IOException {
@@ -356,9 +388,17 @@ public final class ServiceProber implements Prober, AutoCloseable {
     boolean quotes = ending != null || output.hasText();
     ProbeCall.Result result =
         output.result(script, ending, quotes ? runner.secrets(folder) : UnaryOperator.identity());
-    return call.step().prepares() && ending != null && Objects.equals(ending.code(), NOT_READY)
-        ? ProbeCall.Result.waiting(Objects.requireNonNull(result.failure()))
-        : result;
+    if (ending == null) {
+      return result;
+    }
+    String line = Objects.requireNonNull(result.failure());
+    String why = call.step() == ProbeCall.Step.ROUTINE ? published(service, line, ending) : line;
+    if (call.step().prepares() && Objects.equals(ending.code(), NOT_READY)) {
+      return ProbeCall.Result.waiting(why);
+    }
+    return call.step() == ProbeCall.Step.ROUTINE
+        ? ProbeCall.Result.failed(why)
+        : result.withUnchecked(ending.code() != null && COULD_NOT_RUN.contains(ending.code()));
   }
 
   @Override

@@ -150,6 +150,9 @@ public sealed interface Event {
     }
   }
 
+  /** The watch of the files has ended a round. It says so every 30 s. */
+  record FilesChecked() implements Event {}
+
   /** The files and folders that the daemon needs and has lost; replaces the list before. */
   record ResourcesChecked(List<Finding> lost) implements Event {
 

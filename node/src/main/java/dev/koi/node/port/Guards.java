@@ -62,6 +62,11 @@ public interface Guards {
   /** What the guards send when this daemon has died; instead of what they had before. */
   void words(List<Datagram> daemonGone, Duration electorWait);
 
+  /** Has each guard try what arming needs, and start a program; null if they have no such trial. */
+  default @Nullable SelfCheck trial() {
+    return null;
+  }
+
   /** How they are. Reads a few words of shared memory; may be asked in every turn of the loop. */
   Watch watch(Moment now);
 

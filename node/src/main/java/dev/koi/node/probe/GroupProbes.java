@@ -6,10 +6,12 @@ import dev.koi.core.agreed.Holder;
 import dev.koi.core.drill.PoolerSeries;
 import dev.koi.core.drill.ProbeCall;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.service.PoolerLink;
 import dev.koi.core.service.Probing;
+import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Jobs;
@@ -25,6 +27,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the calls with which this node probes a group, and hands them to the {@link Prober}. */
@@ -121,11 +124,18 @@ public final class GroupProbes {
     return prober == null
         ? List.of()
         : services(group).stream()
-            .filter(
-                service ->
-                    service.options().prepareTimeout().isPositive()
-                        || service.options().type() instanceof ServiceType.Vip)
+            .filter(service -> isCheckedOnSuccessor(service.options()))
             .toList();
+  }
+
+  List<GroupName> groupsCheckedOnSuccessor() {
+    return prober == null
+        ? List.of()
+        : services.groups(service -> !service.single() && isCheckedOnSuccessor(service.options()));
+  }
+
+  private static boolean isCheckedOnSuccessor(ServiceOptions options) {
+    return options.prepareTimeout().isPositive() || options.type() instanceof ServiceType.Vip;
   }
 
   /** False while a daemon that has just started has not read them. */
@@ -139,9 +149,19 @@ public final class GroupProbes {
 
   /** Where clients find the group's master; null if that is not known. */
   public @Nullable String address(GroupName group, Moment now) {
-    String named = ProbeCall.addressOf(services(group));
+    return addresses(group, now).stream().findFirst().orElse(null);
+  }
+
+  /** All the addresses at which the master is meant to serve. */
+  List<String> addresses(GroupName group, Moment now) {
     Holder holder = cluster.agreed().group(group).holder();
-    return named != null || holder == null ? named : addressOf(holder.node(), now);
+    Peer master = holder == null ? null : cluster.heard().peer(holder.node());
+    GroupReport report = master == null ? null : master.group(group);
+    List<String> named =
+        ProbeCall.addressesOf(services(group), report == null ? List.of() : report.resources());
+    return !named.isEmpty() || holder == null
+        ? named
+        : Stream.ofNullable(addressOf(holder.node(), now)).toList();
   }
 
   /** The master's name if {@link #address} is its own, and else empty. */

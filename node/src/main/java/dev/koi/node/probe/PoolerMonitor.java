@@ -3,7 +3,10 @@ package dev.koi.node.probe;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.drill.ProbeCall;
 import dev.koi.core.drill.ProbeWatch;
+import dev.koi.core.drill.ProofSchedule;
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.Evidence;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Incarnation;
 import dev.koi.core.name.NodeName;
@@ -39,6 +42,8 @@ final class PoolerMonitor {
 
   private static final class Watched {
     private final ProbeWatch watch;
+    private final ProofSchedule proof = new ProofSchedule(Epoch.NONE, Duration.ZERO);
+    private boolean hurried;
     private Duration interval;
     private @Nullable Long ticket;
 
@@ -51,9 +56,14 @@ final class PoolerMonitor {
       watch = new ProbeWatch(now.plus(interval));
     }
 
-    void used(ProbeCall.Result result, Moment now) {
+    void used(ProbeCall.Result result, Duration uptime, Moment now) {
       ticket = null;
-      watch.ended(result.failure(), interval, now);
+      if (result.unchecked()) {
+        watch.skipped(now);
+      } else {
+        watch.ended(result.failure(), interval, now);
+      }
+      ClientProof.note(proof, result, watch, interval, uptime);
     }
   }
 
@@ -92,6 +102,10 @@ final class PoolerMonitor {
               new Pooler(group, service.name(), next.card().name(), next.card().incarnation());
           before.remove(pooler);
           Watched one = known.computeIfAbsent(pooler, _ -> new Watched(interval, now));
+          if (!one.hurried && cluster.agreed().level() >= FeatureLevel.PROOFS) {
+            one.hurried = true;
+            one.watch.hurry(interval, now);
+          }
           one.reachable = now;
           one.interval = interval;
           poolers.put(pooler, one);
@@ -136,8 +150,18 @@ final class PoolerMonitor {
     if (address != null) {
       String series = cluster.self().settings().name().text();
       var call = new ProbeCall(group, List.of(service), ProbeCall.Step.USE, address, series, 1, "");
-      one.ticket = probes.run(call, one::used);
+      one.ticket =
+          probes.run(call, (result, at) -> one.used(result, cluster.self().uptime(at), at));
     }
+  }
+
+  List<Evidence> evidence() {
+    List<Evidence> all = new ArrayList<>();
+    poolers.forEach(
+        (pooler, one) ->
+            all.add(
+                one.proof.evidence(Evidence.Kind.POOLER, pooler.group(), pooler.node().text())));
+    return all;
   }
 
   List<Finding> findings() {

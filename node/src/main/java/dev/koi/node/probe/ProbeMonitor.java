@@ -7,6 +7,9 @@ import dev.koi.core.agreed.Holder;
 import dev.koi.core.drill.ProbeCall;
 import dev.koi.core.drill.ProbeVotes;
 import dev.koi.core.drill.ProbeWatch;
+import dev.koi.core.drill.ProofSchedule;
+import dev.koi.core.message.Evidence;
+import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
@@ -14,6 +17,7 @@ import dev.koi.core.problem.Finding;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.rollout.DrillAdmission;
 import dev.koi.core.service.Probing;
+import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Component;
 import dev.koi.node.status.ClusterView;
@@ -24,6 +28,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -58,6 +63,14 @@ public final class ProbeMonitor implements Component {
     private boolean lacksProbe;
     private @Nullable String unprobed;
 
+    /** Null while no master is probed, and below the feature level of the proofs. */
+    private @Nullable ProofSchedule proof;
+
+    private List<String> addresses = List.of();
+
+    /** The group's other services that clients may use. */
+    private List<String> leftOut = List.of();
+
     Watched(Moment now) {
       watch = new ProbeWatch(now);
     }
@@ -69,7 +82,11 @@ public final class ProbeMonitor implements Component {
       if (watch.failure() == null) {
         service = result.failed();
       }
-      watch.ended(result.failure(), interval, now);
+      if (result.unchecked() && proof != null) {
+        watch.skipped(now);
+      } else {
+        watch.ended(result.failure(), interval, now);
+      }
     }
 
     void setUp(ProbeCall.Result result, Moment now) {
@@ -129,7 +146,7 @@ public final class ProbeMonitor implements Component {
   }
 
   /** In maintenance no script runs. */
-  private boolean isServed(GroupName group) {
+  boolean isServed(GroupName group) {
     Agreed agreed = cluster.agreed();
     GroupState state = agreed.group(group);
     return state.holder() != null
@@ -143,6 +160,7 @@ public final class ProbeMonitor implements Component {
     Watched one = Objects.requireNonNull(forGood ? groups.remove(group) : groups.get(group));
     cancel(one);
     one.master = null;
+    one.proof = null;
     one.watch.pause(now.plus(one.interval));
   }
 
@@ -178,7 +196,21 @@ public final class ProbeMonitor implements Component {
       one.setupDue = now.plus(SETUP_DELAY);
       one.setupFailure = null;
       one.setupTried = false;
+      one.proof = null;
     }
+    List<String> addresses = probes.addresses(group, now);
+    boolean changed = !addresses.isEmpty() && !addresses.equals(one.addresses);
+    if (cluster.agreed().level() >= FeatureLevel.PROOFS && (one.proof == null || changed)) {
+      one.proof = new ProofSchedule(state.epoch(), Duration.ZERO);
+      one.addresses = addresses;
+      one.watch.hurry(one.interval, now);
+    }
+    one.leftOut =
+        probes.usable(group).stream()
+            .filter(each -> each.options().probing().interval() == null)
+            .filter(each -> !(each.options().type() instanceof ServiceType.Vip))
+            .map(each -> each.name().text())
+            .toList();
     String series = cluster.self().settings().name().text();
     boolean master = probes.isMaster(group);
     if (master && one.setup == null && one.setupDue != null && !now.isBefore(one.setupDue)) {
@@ -186,17 +218,67 @@ public final class ProbeMonitor implements Component {
       one.setup = probes.run(call, one::setUp);
     }
     boolean observes = !state.isHeldBy(cluster.self().id()) || (master && one.moves);
-    String address =
-        observes && one.use == null && !now.isBefore(one.watch.due())
-            ? probes.address(group, now)
-            : null;
-    if (address != null) {
+    if (observes && one.use == null && !now.isBefore(one.watch.due()) && !addresses.isEmpty()) {
       String owner = probes.addressOwner(group);
+      Function<String, ProbeCall> call =
+          address -> new ProbeCall(group, services, ProbeCall.Step.USE, address, series, 1, owner);
       one.use =
           probes.run(
-              new ProbeCall(group, services, ProbeCall.Step.USE, address, series, 1, owner),
-              one::used);
+              call.apply(addresses.getFirst()),
+              (result, at) -> {
+                one.used(result, at);
+                prove(one, result, addresses.stream().skip(1).map(call).toList(), at);
+              });
     }
+  }
+
+  /** The further addresses count only for the proof, so they cause no move. */
+  private void prove(Watched one, ProbeCall.Result first, List<ProbeCall> further, Moment now) {
+    ProofSchedule proof = one.proof;
+    if (proof == null) {
+      return;
+    }
+    if (first.failure() != null || further.isEmpty()) {
+      ClientProof.note(proof, first, one.watch, one.interval, cluster.self().uptime(now));
+      return;
+    }
+    ProbeCall next = further.getFirst();
+    one.use =
+        probes.run(
+            next,
+            (result, at) -> {
+              one.use = null;
+              if (result.failure() == null) {
+                prove(one, first, further.subList(1, further.size()), at);
+                return;
+              }
+              one.watch.skipped(at);
+              proof.failed(
+                  "%s does not serve at %s; if it is not meant to, give it `probe_address`"
+                      .formatted(result.failed(), next.address()),
+                  cluster.self().uptime(at));
+            });
+  }
+
+  /** What this node's probes have proven. */
+  List<Evidence> evidence() {
+    List<Evidence> all = new ArrayList<>(poolers.evidence());
+    groups.forEach(
+        (group, one) -> {
+          ProofSchedule proof = one.proof;
+          String where = one.addresses.isEmpty() ? "" : "at " + String.join(", ", one.addresses);
+          // Without a master there is none, and the leader must not take that for a pass.
+          all.add(
+              (proof == null ? new ProofSchedule(Epoch.NONE, Duration.ZERO) : proof)
+                  .evidence(Evidence.Kind.CLIENT, group, where));
+          if (!one.leftOut.isEmpty()) {
+            String services = "of " + String.join(", ", one.leftOut);
+            all.add(
+                Evidence.unprovable(
+                    Evidence.Kind.CLIENT, group, services, "`probe_interval` is not set"));
+          }
+        });
+    return all;
   }
 
   @Override

@@ -83,6 +83,11 @@ public final class RealDisk implements Disk, AutoCloseable {
     return VersionFile.latest(file(name));
   }
 
+  /** Reads a file of a state folder that a running daemon has locked. */
+  public static byte @Nullable [] readIn(Path folder, String name) throws IOException {
+    return VersionFile.latest(folder.resolve(name));
+  }
+
   @Override
   public void save(String name, byte[] content, long ticket) {
     Path target = file(name);

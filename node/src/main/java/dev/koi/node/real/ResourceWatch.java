@@ -31,6 +31,8 @@ public final class ResourceWatch implements AutoCloseable {
   /** A disk that works is written to only in every so many rounds. */
   private static final int ROUNDS_PER_WRITE = 5;
 
+  private static final int ROUNDS_PER_REPORT = 15;
+
   private final Supplier<List<Resource>> resources;
   private final Supplier<List<Finding>> others;
   private final Consumer<Event> inbox;
@@ -70,6 +72,9 @@ public final class ResourceWatch implements AutoCloseable {
       for (long round = 1; ; round++) {
         boolean writes = round % ROUNDS_PER_WRITE == 0;
         publish(await(worker.submit(() -> checkAll(writes))));
+        if (round % ROUNDS_PER_REPORT == 1) {
+          inbox.accept(new Event.FilesChecked());
+        }
         Thread.sleep(INTERVAL);
       }
     } catch (InterruptedException _) {

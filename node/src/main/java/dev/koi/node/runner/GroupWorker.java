@@ -721,10 +721,11 @@ final class GroupWorker implements WorkerState {
     RunnerLease lease = holder.lease();
     if (lease != null
         && !maintained
-        && (replica().mustResign(lease.epoch())
-            || (givingUp() == null && ties.mustLeave())
-            || fencing.mustLeave())) {
+        && (replica().mustResign(lease.epoch()) || fencing.mustLeave())) {
       keep(holder.resign());
+    }
+    if (lease != null && !maintained && givingUp() == null && ties.mustLeave()) {
+      keep(holder.followStandby());
     }
     if (lease != null && interruption().isExhausted(lease.timing())) {
       keep(holder.abandon());

@@ -43,13 +43,22 @@ final class Reader {
   }
 
   Reader(Options options, Function<Reread.Fresh, Reread> restriction) {
+    this(options, options.files().isEmpty() ? Loader.defaultFiles() : options.files(), restriction);
+  }
+
+  private Reader(Options options, List<Path> files, Function<Reread.Fresh, Reread> restriction) {
     this.options = options;
     this.restriction = restriction;
-    this.files = options.files().isEmpty() ? Loader.defaultFiles() : options.files();
+    this.files = files;
   }
 
   List<Path> files() {
     return files;
+  }
+
+  /** One that only reads, and so may be used from any thread. */
+  Reader unrestricted() {
+    return new Reader(options, files, fresh -> fresh);
   }
 
   /** For a node that starts: a group that breaks a rule is left out, with a warning. */

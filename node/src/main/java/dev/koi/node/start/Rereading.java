@@ -22,6 +22,7 @@ import dev.koi.node.port.Journal;
 import dev.koi.node.port.KeyFiles;
 import dev.koi.node.port.Prober;
 import dev.koi.node.port.Reread;
+import dev.koi.node.port.SelfCheck;
 import dev.koi.wire.seal.KeyRing;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -56,6 +57,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   private final CredentialReload credentials;
   private final DiskCopy definition;
   private final ServiceProber prober;
+  private final StartCheck startCheck;
   private final DiskCertificates certificates;
   private volatile Reread.Fresh current;
   private volatile @Nullable PeersFile savedPeers;
@@ -72,7 +74,9 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
     this.definition = new DiskCopy(reader.files(), this::current, inbox);
     Path stateDir = Path.of(first.configuration().node().stateDir());
     this.prober = new ServiceProber(
-        () -> current().name(), stateDir, () -> Path.of(current().configuration().node().runDir()), inbox);
+        () -> current().name(), stateDir, () -> Path.of(current().configuration().node().runDir()), inbox,
+        text -> journal.say(Journal.Level.WARN, text));
+    this.startCheck = new StartCheck(reader, inbox, journal);
     prober.discardLeftovers(text -> journal.say(Journal.Level.WARN, text));
     this.certificates =
         new DiskCertificates(this::current, inbox, text -> journal.say(Journal.Level.WARN, text));
@@ -119,6 +123,11 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   @Override
   public Prober prober() {
     return prober;
+  }
+
+  @Override
+  public SelfCheck startCheck() {
+    return startCheck;
   }
 
   @Override
@@ -318,6 +327,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
     thread.shutdownNow();
     definition.close();
     prober.close();
+    startCheck.close();
     certificates.close();
   }
 }

@@ -8,11 +8,16 @@ import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.FailoversView;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedSet;
 
 /** Answers {@code koi failovers} from this node's history. */
 public record FailoverList(ClusterView cluster, FailoverRecorder recorder) {
+
+  private static final Duration ONE_LOSS = Duration.ofSeconds(2);
 
   public Response response(Request request) {
     Integer last = request.explain() == null ? null : request.explain().last();
@@ -23,8 +28,7 @@ public record FailoverList(ClusterView cluster, FailoverRecorder recorder) {
                 entry -> request.group() == null || entry.group().text().equals(request.group()))
             .toList();
     List<FailoversView.Failover> failovers =
-        found.stream()
-            .filter(entry -> !entry.isSuspension())
+        databaseFirst(found.stream().filter(entry -> !entry.isSuspension()).toList()).stream()
             .limit(limit)
             .map(this::failover)
             .toList();
@@ -38,6 +42,23 @@ public record FailoverList(ClusterView cluster, FailoverRecorder recorder) {
     return unknown == null
         ? Response.failovers(new FailoversView(FailoversView.VERSION, failovers, suspensions))
         : unknown;
+  }
+
+  /** A lost node ends all its groups at once, and of those the database's is the one to explain. */
+  private List<Failover> databaseFirst(List<Failover> newestFirst) {
+    List<Failover> ordered = new ArrayList<>(newestFirst);
+    for (Failover each : newestFirst) {
+      Failover latest = newestFirst.getFirst();
+      if (cluster.agreed().group(each.group()).replicas() != null
+          && Objects.equals(each.from(), latest.from())
+          && each.cause().equals(latest.cause())
+          && Duration.between(each.began(), latest.began()).abs().compareTo(ONE_LOSS) < 0) {
+        ordered.remove(each);
+        ordered.addFirst(each);
+        break;
+      }
+    }
+    return ordered;
   }
 
   private static FailoversView.Suspension suspension(Failover entry) {

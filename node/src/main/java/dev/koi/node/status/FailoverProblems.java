@@ -7,6 +7,7 @@ import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.reason.ElectorReason.Obstacle;
 import dev.koi.core.reason.English;
 import dev.koi.core.status.Assessment.Cause;
+import dev.koi.core.status.ProofStanding;
 import dev.koi.core.time.Moment;
 import dev.koi.wire.api.StatusView.Problem;
 import java.util.ArrayList;
@@ -24,6 +25,7 @@ final class FailoverProblems {
 
   private final ClusterView cluster;
   private final Map<Problem, List<GroupName>> found = new LinkedHashMap<>();
+  private final List<Problem> ofNodes = new ArrayList<>();
 
   private FailoverProblems(ClusterView cluster) {
     this.cluster = cluster;
@@ -33,7 +35,7 @@ final class FailoverProblems {
   static List<Problem> of(List<Cause> causes, ClusterView cluster, Moment now) {
     FailoverProblems problems = new FailoverProblems(cluster);
     causes.forEach(problems::describe);
-    List<Problem> all = new ArrayList<>();
+    List<Problem> all = new ArrayList<>(problems.ofNodes);
     NodeId leader = cluster.leader();
     // The gateway's own findings say why it gives no quorum.
     boolean explained =
@@ -122,6 +124,14 @@ final class FailoverProblems {
                   .formatted(name(master)));
     } else if (cause instanceof Cause.RunnersAbsent absent) {
       absent(absent);
+    } else if (cause instanceof Cause.Unproven(ProofStanding gap)) {
+      Problem problem = ProofViews.problem(gap, GROUPS, name(gap.node()));
+      GroupName group = gap.evidence().group();
+      if (group == null) {
+        ofNodes.add(problem);
+      } else {
+        found.computeIfAbsent(problem, _ -> new ArrayList<>()).add(group);
+      }
     }
   }
 

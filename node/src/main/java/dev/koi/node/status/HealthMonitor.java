@@ -1,6 +1,7 @@
 package dev.koi.node.status;
 
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.Evidence;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.problem.Finding;
 import dev.koi.core.problem.Severity;
@@ -28,6 +29,8 @@ public final class HealthMonitor {
   // The health shares one message with the report of the services.
   private static final int MAX_FINDINGS = 8;
   private static final int MAX_CHARACTERS = 300;
+  private static final int MAX_EVIDENCE = 24;
+  private static final int MAX_DETAIL = 160;
 
   private final ClusterView cluster;
   private final LocalFaults faults;
@@ -38,6 +41,7 @@ public final class HealthMonitor {
   private final Consumer<NodeHealth> publisher;
   private List<Finding> resources = List.of();
   private final List<Function<Moment, List<Finding>>> sources = new ArrayList<>();
+  private List<Evidence> evidence = List.of();
   private List<Finding> logged = List.of();
   private @Nullable Moment sampled;
 
@@ -70,6 +74,27 @@ public final class HealthMonitor {
   public void resources(List<Finding> lost) {
     resources = lost;
     sampled = null;
+  }
+
+  /** This node's part of the proofs. Of many, those that have not passed are reported. */
+  public void evidence(List<Evidence> all) {
+    List<Evidence> kept =
+        all.stream()
+            .sorted(
+                Comparator.comparing((Evidence each) -> each.group() != null)
+                    .thenComparing(Evidence::outcome)
+                    .thenComparing(Evidence::expires))
+            .limit(MAX_EVIDENCE)
+            .map(each -> each.withDetail(shortened(each.detail(), MAX_DETAIL)))
+            .toList();
+    if (!kept.equals(evidence)) {
+      evidence = kept;
+      sampled = null;
+    }
+  }
+
+  List<Evidence> evidenceOf(Peer peer) {
+    return peer.id().equals(cluster.self().id()) ? evidence : peer.health().evidence();
   }
 
   public void step(Moment now) {
@@ -110,7 +135,7 @@ public final class HealthMonitor {
     }
     findings.addAll(ownFindings(now));
     PairProblems.removeRepeated(findings, cluster);
-    return new NodeHealth(findings, OwnProblems.limitations(faults), unsteady.test(now));
+    return new NodeHealth(findings, OwnProblems.limitations(faults), unsteady.test(now), evidence);
   }
 
   /** This node's present health, or what another one has reported. */
@@ -162,7 +187,8 @@ public final class HealthMonitor {
             .map(HealthMonitor::shortened)
             .toList(),
         health.limitations(),
-        health.unsteady());
+        health.unsteady(),
+        health.evidence());
   }
 
   /** As other nodes show it. */
@@ -171,8 +197,12 @@ public final class HealthMonitor {
   }
 
   private static String shortened(String text) {
-    return text.codePointCount(0, text.length()) <= MAX_CHARACTERS
+    return shortened(text, MAX_CHARACTERS);
+  }
+
+  private static String shortened(String text, int characters) {
+    return text.codePointCount(0, text.length()) <= characters
         ? text
-        : text.substring(0, text.offsetByCodePoints(0, MAX_CHARACTERS)) + "...";
+        : text.substring(0, text.offsetByCodePoints(0, characters)) + "...";
   }
 }

@@ -46,7 +46,7 @@ final class HealthProblems {
       NodeHealth health,
       StatusView.@Nullable Store store,
       boolean mayLackCodes) {
-    if (health.equals(NodeHealth.NONE) && !mayLackCodes) {
+    if (health.findings().isEmpty() && health.limitations().isEmpty() && !mayLackCodes) {
       return answer;
     }
     StatusView view;

@@ -11,6 +11,7 @@ import dev.koi.core.rollout.RepeatedFailures;
 import dev.koi.core.rollout.Revision;
 import dev.koi.core.status.Assessment;
 import dev.koi.core.status.Groups;
+import dev.koi.core.status.ProofStanding;
 import dev.koi.node.events.FailoverRecorder;
 import dev.koi.node.port.Clock;
 import dev.koi.wire.api.StatusView;
@@ -23,8 +24,8 @@ import java.util.stream.Stream;
 record RepeatedFailureProblems(
     ClusterView cluster, Clock clock, FailoverRecorder failovers, Supplier<DefinitionLog> log) {
   /** The verdict, with these failures among its causes. */
-  Assessment assess(Assessment.Facts facts) {
-    return Assessment.of(facts, find(facts).map(RepeatedFailures::group).toList());
+  Assessment assess(Assessment.Facts facts, List<ProofStanding> proofs) {
+    return Assessment.of(facts, find(facts).map(RepeatedFailures::group).toList(), proofs);
   }
 
   List<StatusView.Problem> problems(Assessment assessment, Assessment.Facts facts) {

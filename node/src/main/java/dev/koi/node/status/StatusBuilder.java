@@ -20,6 +20,7 @@ import dev.koi.core.name.Tiebreak;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.status.Assessment;
 import dev.koi.core.status.Groups;
+import dev.koi.core.status.ProofStanding;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Self;
 import dev.koi.node.events.FailoverRecorder;
@@ -27,6 +28,7 @@ import dev.koi.node.links.AddressText;
 import dev.koi.node.links.Path;
 import dev.koi.node.port.Clock;
 import dev.koi.wire.api.Command;
+import dev.koi.wire.api.EvidenceView;
 import dev.koi.wire.api.GroupsView;
 import dev.koi.wire.api.LocalView;
 import dev.koi.wire.api.PathKind;
@@ -58,6 +60,8 @@ public final class StatusBuilder {
 
   /** Up to so many groups, a summary is the whole status. */
   private static final int MAX_DETAILED_GROUPS = 8;
+
+  private static final int MAX_PROOFS = 100;
 
   private final ClusterView cluster;
   private final Clock clock;
@@ -123,7 +127,8 @@ public final class StatusBuilder {
         names.stream().map(g -> views.status(g, !summary).withProofs(proofs.apply(g, now))).toList();
     NodeId leader = cluster.leader();
     Assessment.Facts facts = facts(names, now);
-    Assessment assessment = repeated.assess(facts);
+    List<ProofStanding> standing = standing(facts);
+    Assessment assessment = repeated.assess(facts, standing);
     return Response.status(
         new StatusView(
             StatusView.VERSION,
@@ -141,7 +146,18 @@ public final class StatusBuilder {
             EtcdProblems.view(cluster, health.storeTrouble()),
             self().configuration().cluster().gateway() == null
                 ? null
-                : TiebreakText.promise(Tiebreak.GATEWAY)));
+                : TiebreakText.promise(Tiebreak.GATEWAY),
+            ProofViews.of(standing, facts, cluster).stream().limit(MAX_PROOFS).toList()));
+  }
+
+  /** The proofs about these groups, and about the nodes. */
+  List<EvidenceView> evidence(SortedSet<GroupName> groups, Moment now) {
+    Assessment.Facts facts = facts(groups, now);
+    return ProofViews.of(standing(facts), facts, cluster);
+  }
+
+  private List<ProofStanding> standing(Assessment.Facts facts) {
+    return ProofStanding.of(facts, health::evidenceOf);
   }
 
   /** The answer to {@code koi group list}, and with its nodes and problems to {@code koi group show}. */
@@ -156,7 +172,8 @@ public final class StatusBuilder {
     List<StatusView.Problem> found = new ArrayList<>();
     if (detailed) {
       Assessment.Facts facts = facts(names, now);
-      found.addAll(withConsequences(problems.ofGroups(names, now), repeated.assess(facts), facts));
+      Assessment assessment = repeated.assess(facts, standing(facts));
+      found.addAll(withConsequences(problems.ofGroups(names, now), assessment, facts));
       found.replaceAll(dating);
     }
     List<GroupsView.Entry> entries = new ArrayList<>();
@@ -288,7 +305,7 @@ public final class StatusBuilder {
   /** The problems of the whole cluster, without the rest of a status. */
   List<StatusView.Problem> problems(Moment now) {
     Assessment.Facts facts = facts(Groups.inUse(cluster.agreed(), heard()), now);
-    return problems(repeated.assess(facts), facts);
+    return problems(repeated.assess(facts, standing(facts)), facts);
   }
 
   private List<StatusView.Problem> problems(Assessment assessment, Assessment.Facts facts) {

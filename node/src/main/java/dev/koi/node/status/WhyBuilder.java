@@ -25,6 +25,7 @@ import dev.koi.node.events.FailoverRecorder;
 import dev.koi.node.port.Clock;
 import dev.koi.node.quorum.StoreTrouble;
 import dev.koi.wire.api.Command;
+import dev.koi.wire.api.EvidenceView;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView.Problem;
 import dev.koi.wire.api.WhyView;
@@ -44,9 +45,15 @@ public final class WhyBuilder {
   private final ProblemList problems;
   private final FailoverRecorder recorder;
   private final PairProblems pair;
+  private final StatusBuilder status;
 
   public WhyBuilder(
-      ClusterView cluster, Clock clock, FailoverRecorder recorder, PairProblems pair) {
+      ClusterView cluster,
+      Clock clock,
+      FailoverRecorder recorder,
+      PairProblems pair,
+      StatusBuilder status) {
+    this.status = status;
     this.pair = pair;
     this.cluster = cluster;
     this.problems = new ProblemList(cluster, clock);
@@ -70,10 +77,12 @@ public final class WhyBuilder {
       names.add(GroupName.DEFAULT);
     }
     Problem waiting = pair.waiting(now).orElse(null);
+    List<EvidenceView> evidence = at == null ? List.of() : status.evidence(names, now);
     List<WhyView.Group> groups =
         names.stream()
             .map(name -> at == null ? withoutLeader(name, now) : explain(name, at))
             .map(each -> waiting == null ? each : blockedBy(waiting, each))
+            .map(each -> each.withEvidence(ProofViews.about(each, evidence)))
             .toList();
     return Response.why(new WhyView(WhyView.VERSION, groups));
   }
@@ -84,7 +93,8 @@ public final class WhyBuilder {
     group
         .blockers()
         .forEach(other -> blockers.add(new Blocker(other.text(), null, other.code(), List.of())));
-    return new WhyView.Group(group.group(), group.master(), group.why(), group.nodes(), blockers);
+    return new WhyView.Group(
+        group.group(), group.master(), group.why(), group.nodes(), blockers, null);
   }
 
   private WhyView.Group withoutLeader(GroupName name, Moment now) {
@@ -101,7 +111,8 @@ public final class WhyBuilder {
           null,
           "Only the leader, " + leader + ", can tell.",
           List.of(),
-          List.of(blocker));
+          List.of(blocker),
+          null);
     }
     List<NodeName> heard =
         cluster.heard().freshElectors(now, cluster.self().patience()).stream()
@@ -131,7 +142,7 @@ public final class WhyBuilder {
                 ? "the master is suspended: it resumes if its lease is renewed within about 30 s."
                 : "a master demotes when its lease ends.")
             + " If only this node is cut off, the others may have a master.";
-    return new WhyView.Group(name.text(), null, why, List.of(), List.of(blocker));
+    return new WhyView.Group(name.text(), null, why, List.of(), List.of(blocker), null);
   }
 
   private WhyView.Group explain(GroupName name, Situation at) {
@@ -159,7 +170,7 @@ public final class WhyBuilder {
               ? "No master: one is being chosen."
               : "No master: " + English.of(obstacle, id -> cluster.nameOf(id).text()) + ".";
 
-      return new WhyView.Group(name.text(), null, why, nodes, blockers);
+      return new WhyView.Group(name.text(), null, why, nodes, blockers, null);
     }
     String node = cluster.nameOf(holder.node()).text();
     if (at.agreed().maintenance(name) && !at.agreed().spec().groupMaintenance().containsKey(name)) {
@@ -189,7 +200,7 @@ public final class WhyBuilder {
             ? "No master: " + node + " is suspended until its lease is renewed."
             : held(name, state, node, phase);
     String master = phase == Held.Phase.PROMOTED ? node : null;
-    return new WhyView.Group(name.text(), master, summary, nodes, blockers);
+    return new WhyView.Group(name.text(), master, summary, nodes, blockers, null);
   }
 
   private String held(GroupName name, GroupState state, String node, Held.@Nullable Phase phase) {

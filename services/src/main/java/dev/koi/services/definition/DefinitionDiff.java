@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The difference between two definitions whose secrets are hidden.
@@ -59,6 +60,39 @@ public record DefinitionDiff(List<String> lines, String summary) {
     String more =
         changes.size() > MAX_NAMED ? " and " + (changes.size() - MAX_NAMED) + " more" : "";
     return new DefinitionDiff(lines, String.join(", ", named) + more);
+  }
+
+  /**
+   * Whether {@code wanted} takes back all that the step from {@code before} to {@code current} has
+   * changed, and changes something else too, as a file does that lacks a colleague's change.
+   */
+  public static boolean undoesBesideOtherChanges(
+      Definition before, Definition current, Definition wanted) {
+    Set<String> old = settings(before);
+    Set<String> now = settings(current);
+    Set<String> next = settings(wanted);
+    List<String> changed =
+        Stream.concat(old.stream(), now.stream())
+            .filter(line -> old.contains(line) != now.contains(line))
+            .toList();
+    return !changed.isEmpty()
+        && !old.isEmpty()
+        && !next.equals(old)
+        && changed.stream().allMatch(line -> next.contains(line) == old.contains(line))
+        && next.stream()
+            .filter(line -> !old.contains(line))
+            .noneMatch(line -> changed.stream().anyMatch(each -> key(each).equals(key(line))));
+  }
+
+  private static Set<String> settings(Definition definition) {
+    Set<String> all = new LinkedHashSet<>();
+    parts(definition)
+        .forEach((heading, lines) -> lines.forEach(line -> all.add(heading + "\n" + line.strip())));
+    return all;
+  }
+
+  private static String key(String setting) {
+    return setting.replaceFirst("(\n\\S*).*", "$1");
   }
 
   /** A section {@code node a} holds settings; "remove node a" would read as a change of members. */

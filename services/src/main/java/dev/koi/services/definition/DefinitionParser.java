@@ -47,7 +47,10 @@ public final class DefinitionParser {
           files(definition.entries())
               .flatMap(file -> Secrets.exposedKey(file).map(key -> exposure(file, key)).stream());
       return Stream.of(
-              exposed, MissingUnits.in(definition), new DatabaseAccess(definition).warnings())
+              exposed,
+              files(definition.entries()).flatMap(FileEntries::ignoredCopy),
+              MissingUnits.in(definition),
+              new DatabaseAccess(definition).warnings())
           .flatMap(each -> each)
           .distinct()
           .toList();

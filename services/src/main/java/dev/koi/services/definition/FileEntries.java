@@ -5,11 +5,15 @@ import dev.koi.config.info.Entry;
 import dev.koi.core.collect.Bytes;
 import dev.koi.services.ServiceConf;
 import dev.koi.services.ServiceFile;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A {@link ServiceFile} as an entry of a definition, with its content inline, and back. */
@@ -106,5 +110,26 @@ final class FileEntries {
             + " / or period, no spaces, at most 5 levels; found '"
             + name
             + "'";
+  }
+
+  /**
+   * A warning if the definition has a file's text, and another text lies beside it by that name.
+   */
+  static Stream<String> ignoredCopy(Entry entry) {
+    Entry text = Entries.all(entry.children(), TEXT).stream().findFirst().orElse(null);
+    if (text == null || text.at().file().isEmpty() || !entry.key().equals(DefinitionTree.FILE)) {
+      return Stream.empty();
+    }
+    Path beside = Path.of(entry.at().file()).resolveSibling(Entries.text(entry));
+    try {
+      ServiceFile found = Files.isRegularFile(beside) ? ServiceFile.read(beside) : null;
+      return found == null || found.content().equals(file(entry).content())
+          ? Stream.empty()
+          : Stream.of(
+              "%s: %s differs from the text here, and is not used; to use it, write `file %s { }`"
+                  .formatted(entry.at(), beside, Entries.text(entry)));
+    } catch (IOException _) {
+      return Stream.empty(); // the definition does not need that file
+    }
   }
 }

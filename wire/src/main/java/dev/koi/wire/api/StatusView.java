@@ -30,6 +30,7 @@ import org.jspecify.annotations.Nullable;
  * @param level the active feature level
  * @param store null without a store, and from a node that is too old to say
  * @param tiebreak what a pair with a gateway promises, as a sentence; null in other clusters
+ * @param evidence the proofs behind OK, the worst first and 100 at most; null if there are none
  */
 @Json
 public record StatusView(
@@ -46,7 +47,8 @@ public record StatusView(
     List<Node> nodes,
     @Nullable Integer level,
     @Nullable Store store,
-    @Nullable String tiebreak) {
+    @Nullable String tiebreak,
+    @Nullable List<EvidenceView> evidence) {
 
   public static final int VERSION = 1;
 
@@ -59,6 +61,17 @@ public record StatusView(
     groups = Checks.list(groups, "groups");
     nodes = Checks.list(nodes, "nodes");
     level = level == null ? FeatureLevel.INITIAL : level;
+    evidence = evidence == null || evidence.isEmpty() ? null : Checks.list(evidence, "evidence");
+  }
+
+  /** One without proofs. */
+  public StatusView(
+      int version, int cluster, String observer, Verdict verdict, @Nullable String leader, long term,
+      Electors electors, boolean maintenance, List<Problem> problems, List<Group> groups, List<Node> nodes,
+      @Nullable Integer level, @Nullable Store store, @Nullable String tiebreak) {
+    this(
+        version, cluster, observer, verdict, leader, term, electors, maintenance, problems, groups, nodes,
+        level, store, tiebreak, null);
   }
 
   /**
@@ -73,14 +86,14 @@ public record StatusView(
   public StatusView with(Verdict newVerdict, List<Problem> newProblems, List<Node> newNodes) {
     return new StatusView(
         version, cluster, observer, newVerdict, leader, term, electors, maintenance, newProblems, groups,
-        newNodes, level, store, tiebreak);
+        newNodes, level, store, tiebreak, evidence);
   }
 
   /** The same with another store. */
   public StatusView usingStore(@Nullable Store newStore) {
     return new StatusView(
         version, cluster, observer, verdict, leader, term, electors, maintenance, problems, groups, nodes,
-        level, newStore, tiebreak);
+        level, newStore, tiebreak, evidence);
   }
 
   /**

@@ -26,16 +26,28 @@ public record WhyView(int version, List<Group> groups) {
    * One group.
    *
    * @param master null if no node is promoted, or if that is not known for want of a leader
+   * @param evidence the proofs about it and its nodes; null if there are none
    */
   @Json
   public record Group(
-      String group, @Nullable String master, String why, List<Node> nodes, List<Blocker> blockers) {
+      String group,
+      @Nullable String master,
+      String why,
+      List<Node> nodes,
+      List<Blocker> blockers,
+      @Nullable List<EvidenceView> evidence) {
 
     public Group {
       Checks.present(group, "group");
       Checks.present(why, "why");
       nodes = Checks.list(nodes, "nodes");
       blockers = Checks.list(blockers, "blockers");
+      evidence = evidence == null || evidence.isEmpty() ? null : Checks.list(evidence, "evidence");
+    }
+
+    /** The same with the proofs about it. */
+    public Group withEvidence(List<EvidenceView> found) {
+      return new Group(group, master, why, nodes, blockers, found);
     }
   }
 

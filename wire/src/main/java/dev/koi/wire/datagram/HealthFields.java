@@ -1,8 +1,11 @@
 package dev.koi.wire.datagram;
 
+import dev.koi.core.message.Evidence;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceProblem.Impact;
+import dev.koi.core.name.Epoch;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.problem.Advice;
 import dev.koi.core.problem.Finding;
 import dev.koi.core.problem.LegacyProblems;
@@ -10,9 +13,11 @@ import dev.koi.core.problem.Severity;
 import dev.koi.core.problem.Subjects;
 import dev.koi.wire.proto.HealthProto;
 import dev.koi.wire.proto.Proto;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /** Converts a node's health and the problems of its services to and from their wire format. */
 final class HealthFields {
@@ -24,6 +29,7 @@ final class HealthFields {
         HealthProto.NodeHealth.newBuilder()
             .addAllLimitations(health.limitations())
             .setUnsteady(health.unsteady());
+    health.evidence().forEach(each -> builder.addEvidence(evidence(each)));
     for (Finding finding : health.findings()) {
       builder.addFindings(
           HealthProto.Finding.newBuilder()
@@ -46,7 +52,39 @@ final class HealthFields {
                         : LegacyProblems.ofNode(f.getText(), f.getNext(), f.getEndangersFailover()))
             .toList(),
         health.getLimitationsList(),
-        health.getUnsteady());
+        health.getUnsteady(),
+        health.getEvidenceList().stream().map(HealthFields::evidence).toList());
+  }
+
+  private static HealthProto.Evidence evidence(Evidence evidence) {
+    return HealthProto.Evidence.newBuilder()
+        .setKind(evidence.kind().name())
+        .setGroup(Objects.toString(evidence.group(), ""))
+        .setSubject(evidence.subject())
+        .setEpoch(evidence.epoch().number())
+        .setOutcome(evidence.outcome().name())
+        .setHasPassed(evidence.passed() != null)
+        .setPassedMillis(Objects.requireNonNullElse(evidence.passed(), Duration.ZERO).toMillis())
+        .setExpiresMillis(evidence.expires().toMillis())
+        .setDetail(evidence.detail())
+        .build();
+  }
+
+  /** An outcome that this release does not know is no pass. */
+  private static Evidence evidence(HealthProto.Evidence evidence) {
+    return new Evidence(
+        named(Evidence.Kind.values(), evidence.getKind(), Evidence.Kind.OTHER),
+        GroupName.isLegal(evidence.getGroup()) ? new GroupName(evidence.getGroup()) : null,
+        evidence.getSubject(),
+        new Epoch(evidence.getEpoch()),
+        named(Evidence.Outcome.values(), evidence.getOutcome(), Evidence.Outcome.FAILED),
+        evidence.getHasPassed() ? Duration.ofMillis(evidence.getPassedMillis()) : null,
+        Duration.ofMillis(evidence.getExpiresMillis()),
+        evidence.getDetail());
+  }
+
+  private static <E extends Enum<E>> E named(E[] values, String name, E unknown) {
+    return Stream.of(values).filter(each -> each.name().equals(name)).findFirst().orElse(unknown);
   }
 
   static Proto.ServiceProblem problem(ServiceProblem problem) {

@@ -7,7 +7,7 @@ import { byId, clock, setText, syncChildren } from "./dom.js";
 import { showEvents, showFailovers, showNote } from "./history.js";
 import { refreshLosses } from "./losses.js";
 import { NARROW, showMatrix } from "./matrix.js";
-import { showProofs } from "./proofs.js";
+import { showEvidence, showProofs } from "./proofs.js";
 
 const STATUS_PAUSE_MS = 300;
 const HISTORY_PAUSE_MS = 600;
@@ -78,6 +78,7 @@ function showStatus(shown) {
   // The buttons of a problem depend on the role.
   const problems = shown.problems.map((problem) => ({ problem, role: tokenRole() }));
   syncChildren(byId("problems"), problems, ({ problem }) => problemItem(problem));
+  showEvidence(shown);
   showProofs(shown);
   showMatrix(shown, placed, filter.value.trim().toLowerCase(), {
     group(name) {

@@ -1,6 +1,6 @@
-// What drills have proven.
+// The proofs behind the verdict, and what drills have proven.
 
-import { byId, element, syncChildren } from "./dom.js";
+import { byId, element, setText, syncChildren } from "./dom.js";
 
 const RELATIVE = new Intl.RelativeTimeFormat("en");
 
@@ -40,6 +40,29 @@ export function showProofs(status) {
       element("strong", {}, item.group),
       element("span", item.failed ? { class: "bad" } : {}, item.text),
       item.doubt !== "" && element("small", {}, item.doubt),
+    ),
+  );
+}
+
+/** @param {Status} status */
+export function showEvidence(status) {
+  const all = status.evidence ?? [];
+  const proven = all.filter((each) => each.state === "proven").length;
+  byId("evidence-section").hidden = all.length === 0;
+  setText(byId("evidence-title"), `Proofs: ${proven} of ${all.length} are made`);
+  const items = all.map((each) => ({
+    node: each.node ?? "–",
+    text: each.why ? `${each.claim}: ${each.why}` : each.claim,
+    state: each.state === "proven" ? `proven ${Math.round((each.ageMillis ?? 0) / 1000)} s ago` : each.state,
+    bad: each.state === "failed" || each.state === "old",
+  }));
+  syncChildren(byId("evidence"), items, (item) =>
+    element(
+      "li",
+      {},
+      element("strong", {}, item.node),
+      element("span", item.bad ? { class: "bad" } : {}, item.text),
+      element("small", {}, item.state),
     ),
   );
 }

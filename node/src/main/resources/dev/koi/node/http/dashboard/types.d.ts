@@ -66,6 +66,14 @@ interface Status {
   problems: Problem[];
   groups: Group[];
   nodes: ClusterNode[];
+  evidence?: Evidence[] | null;
+}
+interface Evidence {
+  node: string | null;
+  state: string;
+  ageMillis: number | null;
+  claim: string;
+  why: string | null;
 }
 interface Step {
   name: string;

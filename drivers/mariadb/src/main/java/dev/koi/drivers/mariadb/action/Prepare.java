@@ -43,6 +43,9 @@ public record Prepare(Instance db) {
       }
       requireUsable(session);
       GtidState target = checkAgainstMaster(link, session);
+      if (isRoutine()) {
+        return Readiness.READY;
+      }
       Readiness replay =
           ReplayWatch.observe(() -> target.position() - Server.applied(session).position())
               .readiness(count -> count + (count == 1 ? " transaction" : " transactions"));
@@ -50,6 +53,11 @@ public record Prepare(Instance db) {
           ? Readiness.notYet("the master has not yet recorded the state of a changed event")
           : replay;
     }
+  }
+
+  /** A failover waits neither for a backlog nor for the end of an upgrade. */
+  private boolean isRoutine() {
+    return db.call().has("KOI_ROUTINE");
   }
 
   private void requireUsable(Connection session) {
@@ -83,7 +91,7 @@ public record Prepare(Instance db) {
       return GtidState.parse(session.row("SHOW SLAVE STATUS").text("Gtid_IO_Pos"));
     }
     requireLoginPlugins(session, plugins);
-    if (isNewer) {
+    if (isNewer && !isRoutine()) {
       requireUpgradedStandbys(Server.version(session));
     }
     return committed;

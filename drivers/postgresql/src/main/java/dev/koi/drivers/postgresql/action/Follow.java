@@ -97,7 +97,8 @@ public final class Follow {
       throw new Failure(reason);
     }
     pg.out().line(reason);
-    if (plan.reason() == RejoinPlan.Reason.AHEAD_AND_ACKNOWLEDGED) {
+    if (plan.reason() == RejoinPlan.Reason.AHEAD_AND_ACKNOWLEDGED
+        || plan.reason() == RejoinPlan.Reason.OTHER_HISTORY) {
       pg.set(Marker.KOI_LOST_WRITES, RejoinPlanner.lostWrites(survey.database(), survey.master()));
     } else {
       pg.clear(Marker.KOI_LOST_WRITES);

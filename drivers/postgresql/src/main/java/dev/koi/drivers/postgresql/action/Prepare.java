@@ -36,6 +36,10 @@ public record Prepare(Instance pg) {
       return Readiness.notYet(
           "its replay is paused; `SELECT pg_wal_replay_resume()` there resumes it");
     }
+    if (pg.call().has("KOI_ROUTINE")) {
+      // The checklist repeats the checks of the machine and the poolers, and koi judges the lag.
+      return Readiness.READY;
+    }
     String lacking;
     try {
       lacking = new MachineCheck(pg).lacking();

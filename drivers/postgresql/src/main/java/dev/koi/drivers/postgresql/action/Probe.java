@@ -148,6 +148,12 @@ public final class Probe {
     }
   }
 
+  /** A master also has the clients' address, which with BGP is in no subnet of the node. */
+  private String subnetsAsMaster() {
+    return (String.join(" ", Interfaces.subnets()) + " " + pg.call().get("KOI_PROBE_ADDRESS"))
+        .strip();
+  }
+
   private Command.Result query(String sql, int seconds) {
     return new Server(pg)
         .sql()
@@ -157,7 +163,7 @@ public final class Probe {
         .set("logical_slots", pg.parameters().keepsLogicalSlots())
         .set("series", pg.call().get("KOI_PROBE_SERIES"))
         .set("address", pg.call().get("KOI_PROBE_ADDRESS"))
-        .set("subnets", String.join(" ", Interfaces.subnets()))
+        .set("subnets", subnetsAsMaster())
         .run(sql);
   }
 

@@ -1,5 +1,8 @@
 package dev.koi.drivers.postgresql.action;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Text;
@@ -10,11 +13,13 @@ import dev.koi.drivers.postgresql.facts.Repositories;
 import dev.koi.drivers.postgresql.facts.RepositoryNote;
 import dev.koi.drivers.postgresql.io.Backrest;
 import dev.koi.drivers.postgresql.io.Configuration;
+import dev.koi.drivers.postgresql.io.ConnectedClients;
 import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.FormerDirectories;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
 import dev.koi.drivers.postgresql.io.PoolerConsole;
+import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Repository;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.io.Trial;
@@ -23,6 +28,7 @@ import dev.koi.drivers.postgresql.plan.Pooler;
 import dev.koi.drivers.postgresql.plan.RepositoryRules;
 import dev.koi.drivers.postgresql.plan.SettingsRules;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -71,6 +77,9 @@ public record Validate(Instance pg) {
         trial.run();
       }
     }
+    if (call.has("KOI_CHANGED") && !call.catchesUp() && server.isReady() && server.isManaged()) {
+      checkClients();
+    }
     if (!call.catchesUp() && SettingsRules.mayChange(call, "wal_level")) {
       checkLogicalSlots();
     }
@@ -85,6 +94,23 @@ public record Validate(Instance pg) {
 
   private static void refuse(String reason) {
     throw new Failure(reason);
+  }
+
+  /** Open connections outlast the reload, so the roll-out itself would not notice. */
+  private void checkClients() {
+    try {
+      String file = Psql.answer(new Server(pg).sql().within(10).run("SHOW hba_file"));
+      String rules = new Configuration(pg).accessRules().applyTo(Disk.readRaw(Path.of(file)));
+      new ConnectedClients(pg)
+          .lockedOutBy(new String(rules.getBytes(ISO_8859_1), UTF_8))
+          .ifPresent(clients -> caution("would reject a client that is connected now: " + clients));
+    } catch (Failure e) {
+      pg.out().line("The connected clients were not compared with the new rules: " + e.text());
+    }
+  }
+
+  private void caution(String text) {
+    pg.out().line("KOI_CAUTION " + text);
   }
 
   private void checkLogicalSlots() {
@@ -145,6 +171,12 @@ public record Validate(Instance pg) {
     boolean changed =
         call.changes("STANZA", "REHEARSAL", "pgbackrest.conf")
             || config.files().values().stream().anyMatch(call::changes);
+    if (call.has("KOI_CHANGED")
+        && call.changes("STANZA")
+        && !call.catchesUp()
+        && repository.note().state() == RepositoryNote.State.OK) {
+      caution("gets another stanza, so koi no longer lists or restores its present backups");
+    }
     if (changed && !call.catchesUp()) {
       checkRepositories(repository);
     } else if (repository.note().state() == RepositoryNote.State.FAILING) {

@@ -39,10 +39,17 @@ public final class RejoinPlanner {
     return new RejoinPlan(reason, replays && !master.hasWal(from));
   }
 
-  /** What the master lacks of a database that is ahead of it. */
+  /**
+   * What the master lacks of a database that is ahead of it, or on a timeline that it has never
+   * had.
+   */
   public static String lostWrites(LocalData.Database database, MasterFacts master) {
-    long fork = database.fork(master).orElseThrow();
     long end = database.position().lsn();
+    if (database.history() == null || database.fork(master).isEmpty()) {
+      return "the writes of its timeline %d, up to %s"
+          .formatted(database.position().timeline(), Lsn.format(end));
+    }
+    long fork = database.fork(master).orElseThrow();
     return "%d bytes of WAL, from %s to %s"
         .formatted(end - fork, Lsn.format(fork), Lsn.format(end));
   }

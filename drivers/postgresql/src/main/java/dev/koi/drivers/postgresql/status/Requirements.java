@@ -1,10 +1,12 @@
 package dev.koi.drivers.postgresql.status;
 
+import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.contract.Output;
 import dev.koi.drivers.kit.io.Checklist;
 import dev.koi.drivers.kit.io.Checklist.Item;
 import dev.koi.drivers.postgresql.facts.RepositoryNote;
 import dev.koi.drivers.postgresql.facts.ServerFacts;
+import dev.koi.drivers.postgresql.io.ConnectedClients;
 import dev.koi.drivers.postgresql.io.FormerDirectories;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.LogRotation;
@@ -64,6 +66,9 @@ public final class Requirements {
                 new ReplicationRole(at.apply(out)).restore();
                 new ProbeCheck(at.apply(out)).run();
               }));
+      if (pg.call().featureLevel() >= 7) {
+        items.add(new Item("clients", "its clients", out -> reportLockedOut(at.apply(out))));
+      }
       if (!pg.call().flag("DISCARD_UNLOGGED")) {
         items.add(
             new Item(
@@ -126,5 +131,18 @@ public final class Requirements {
     }
     String situation = server + pg.call().master() + " " + pg.call().featureLevel();
     checklist.report(pg.call(), pg.out(), pg.conditions(), situation, items);
+  }
+
+  private static void reportLockedOut(Instance pg) {
+    new ConnectedClients(pg)
+        .lockedOut()
+        .map(
+            clients ->
+                Finding.problem(
+                    "POSTGRESQL_CLIENTS_LOCKED_OUT",
+                    "pg_hba.conf on %s rejects a client that is still connected: %s"
+                        .formatted(pg.call().node(), clients),
+                    "correct `clients`, `tls` or the rules; if that is meant, end its sessions"))
+        .ifPresent(pg.out()::finding);
   }
 }

@@ -1,0 +1,75 @@
+package dev.koi.node.start;
+
+import dev.koi.node.log.Words;
+import dev.koi.node.os.BackgroundThreads;
+import dev.koi.node.port.DamagedFile;
+import dev.koi.node.port.Event;
+import dev.koi.node.port.Job;
+import dev.koi.node.port.Journal;
+import dev.koi.node.port.Reread;
+import dev.koi.node.port.SelfCheck;
+import dev.koi.node.real.RealDisk;
+import dev.koi.node.state.Memory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+
+/** Finds out whether a daemon would start with the files as they are now. */
+final class StartCheck implements SelfCheck, AutoCloseable {
+
+  private final Reader reader;
+  private final Consumer<Event> inbox;
+  private final Journal journal;
+  private final ExecutorService thread =
+      Executors.newSingleThreadExecutor(new BackgroundThreads("koi-start-check"));
+  private String logged = "";
+
+  StartCheck(Reader reader, Consumer<Event> inbox, Journal journal) {
+    this.reader = reader.unrestricted();
+    this.inbox = inbox;
+    this.journal = journal;
+  }
+
+  @Override
+  public void begin(Job<Optional<String>> job) {
+    thread.execute(() -> inbox.accept(job.run(this::obstacle, Optional::of)));
+  }
+
+  Optional<String> obstacle() {
+    return switch (reader.readAtStart()) {
+      case Reread.Mistakes mistakes ->
+          found(
+              "its configuration or its key is missing or has an error",
+              String.join("; ", mistakes.lines()));
+      case Reread.Fresh fresh -> ofState(Path.of(fresh.configuration().node().stateDir()));
+    };
+  }
+
+  private Optional<String> ofState(Path folder) {
+    try {
+      RealDisk.readIn(folder, Memory.FILE);
+    } catch (IOException e) {
+      String fault = e instanceof DamagedFile ? "is damaged" : "cannot be read";
+      return found("its state file " + fault, Words.of(e));
+    }
+    logged = "";
+    return Optional.empty();
+  }
+
+  /** An error may quote a file, so only the log gets it. */
+  private Optional<String> found(String words, String error) {
+    if (!error.equals(logged)) {
+      logged = error;
+      journal.say(Journal.Level.WARN, "koinode would not start again: " + error);
+    }
+    return Optional.of(words);
+  }
+
+  @Override
+  public void close() {
+    thread.shutdownNow();
+  }
+}
