@@ -116,8 +116,7 @@ final class FileEntries {
    * A warning if the definition has a file's text, and another text lies beside it by that name.
    */
   static Stream<String> ignoredCopy(Entry entry) {
-    Entry text = Entries.all(entry.children(), TEXT).stream().findFirst().orElse(null);
-    if (text == null || text.at().file().isEmpty() || !entry.key().equals(DefinitionTree.FILE)) {
+    if (entry.at().file().isEmpty() || !entry.key().equals(DefinitionTree.FILE)) {
       return Stream.empty();
     }
     Path beside = Path.of(entry.at().file()).resolveSibling(Entries.text(entry));

@@ -24,6 +24,7 @@ final class NativeGuardPlayer {
           "watch/takedown",
           "watch/emergency",
           "watch/device",
+          "watch/trial",
           "common/base",
           "common/board",
           "common/suspension_word");
