@@ -112,7 +112,7 @@ public record ProofStanding(
   /** Those that stand in the way of OK. One client is enough to prove that a master serves. */
   public static List<ProofStanding> gaps(List<ProofStanding> all) {
     return all.stream()
-        .filter(each -> each.needed && each.state.compareTo(State.UNPROVABLE) < 0)
+        .filter(each -> each.needed && each.state != State.PROVEN && each.state != State.UNPROVABLE)
         .filter(each -> each.state == State.FAILED || all.stream().noneMatch(each::isCoveredBy))
         .toList();
   }

@@ -27,7 +27,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Makes the calls with which this node probes a group, and hands them to the {@link Prober}. */
@@ -159,9 +158,8 @@ public final class GroupProbes {
     GroupReport report = master == null ? null : master.group(group);
     List<String> named =
         ProbeCall.addressesOf(services(group), report == null ? List.of() : report.resources());
-    return !named.isEmpty() || holder == null
-        ? named
-        : Stream.ofNullable(addressOf(holder.node(), now)).toList();
+    String own = named.isEmpty() && holder != null ? addressOf(holder.node(), now) : null;
+    return own == null ? named : List.of(own);
   }
 
   /** The master's name if {@link #address} is its own, and else empty. */
