@@ -1,5 +1,6 @@
 """The probe of the PostgreSQL template beside logical replication, with a real server and no daemon."""
 
+from harness.pgclient import Connection
 from postgresql_scripts import BusyCase
 
 
@@ -60,6 +61,26 @@ class ProbeTest(BusyCase):
                 code = int(bool(address))
                 said = self.b.run("./probe", code=code, KOI_PROBE="inspect", KOI_PROBE_SERIES="s")
                 self.assertIn(address, said)
+
+    def test_a_connected_client_that_the_rules_reject_is_named_before_and_after_the_change(self) -> None:
+        a = self.a
+        self.form()
+        a.sql("CREATE ROLE blocked; CREATE USER app SUPERUSER PASSWORD 'x'")
+        self.enterContext(Connection(f"host={a.address} port={a.port} user=app password=x dbname=postgres"))
+        rules = a.data / "pg_hba.conf"
+        own = [line for line in rules.read_text().splitlines(True) if not line.startswith("host")]
+        own += [line for line in rules.read_text().splitlines(True) if line.endswith("# koi\n")]
+        harmless = "host all +blocked all reject\nhostgssenc all all all reject\n"
+        rules.write_text(harmless + "".join(own))
+
+        for networks, is_named in (("127.0.0.0/8", False), ("10.1.0.0/24", True)):
+            said = a.run("./validate", KOI_CHANGED="CLIENT_NETWORKS", CLIENT_NETWORKS=networks)
+            self.assertNotIn("not compared", said)
+            self.assertEqual(is_named, "KOI_CAUTION would reject a client" in said, said)
+
+        a.variables["KOI_FEATURE_LEVEL"] = "7"
+        rules.write_text("host all app all reject\n" + "".join(own))
+        a.await_checked(a, "POSTGRESQL_CLIENTS_LOCKED_OUT.*the user app to the database postgres")
 
     def test_status_names_unlogged_rows_unless_their_loss_is_accepted(self) -> None:
         self.form_with("")

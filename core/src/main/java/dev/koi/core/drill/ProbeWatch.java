@@ -56,7 +56,7 @@ public final class ProbeWatch {
 
   /** A probe could not run, which says nothing about the service. */
   public void skipped(Moment now) {
-    due = now.plus(RETRY);
+    pause(now.plus(RETRY));
   }
 
   public Moment due() {

@@ -58,7 +58,7 @@ final class PoolerMonitor {
 
     void used(ProbeCall.Result result, Duration uptime, Moment now) {
       ticket = null;
-      if (result.unchecked()) {
+      if (result.unchecked() && hurried) {
         watch.skipped(now);
       } else {
         watch.ended(result.failure(), interval, now);

@@ -26,8 +26,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -67,6 +69,9 @@ public final class ProbeMonitor implements Component {
     private @Nullable ProofSchedule proof;
 
     private List<String> addresses = List.of();
+
+    /** The further addresses at which no service has a port. */
+    private final Set<String> withoutPort = new TreeSet<>();
 
     /** The group's other services that clients may use. */
     private List<String> leftOut = List.of();
@@ -218,7 +223,11 @@ public final class ProbeMonitor implements Component {
       one.setup = probes.run(call, one::setUp);
     }
     boolean observes = !state.isHeldBy(cluster.self().id()) || (master && one.moves);
-    if (observes && one.use == null && !now.isBefore(one.watch.due()) && !addresses.isEmpty()) {
+    boolean isDue = observes && one.use == null && !now.isBefore(one.watch.due());
+    if (isDue && addresses.isEmpty() && one.proof != null) {
+      String why = "this node does not hear the master, and knows no address of it";
+      one.proof.unprovable(why, one.interval, cluster.self().uptime(now));
+    } else if (isDue && !addresses.isEmpty()) {
       String owner = probes.addressOwner(group);
       Function<String, ProbeCall> call =
           address -> new ProbeCall(group, services, ProbeCall.Step.USE, address, series, 1, owner);
@@ -248,6 +257,10 @@ public final class ProbeMonitor implements Component {
             next,
             (result, at) -> {
               one.use = null;
+              one.withoutPort.remove(next.address());
+              if (result.failure() == null && !result.probed()) {
+                one.withoutPort.add(next.address());
+              }
               if (result.failure() == null) {
                 prove(one, first, further.subList(1, further.size()), at);
                 return;
@@ -266,7 +279,9 @@ public final class ProbeMonitor implements Component {
     groups.forEach(
         (group, one) -> {
           ProofSchedule proof = one.proof;
-          String where = one.addresses.isEmpty() ? "" : "at " + String.join(", ", one.addresses);
+          List<String> used = new ArrayList<>(one.addresses);
+          used.removeAll(one.withoutPort);
+          String where = used.isEmpty() ? "" : "at " + String.join(", ", used);
           // Without a master there is none, and the leader must not take that for a pass.
           all.add(
               (proof == null ? new ProofSchedule(Epoch.NONE, Duration.ZERO) : proof)

@@ -98,6 +98,9 @@ public final class ProofMonitor implements Component {
     var guards = ports.guards();
     repeat(Kind.GUARDS, guards == null ? null : guards.trial(), GUARDS_PERIOD, uptime);
     repeat(Kind.START, ports.files().startCheck(), FILES_PERIOD, uptime);
+    if (ofNode.containsKey(Kind.START)) {
+      check(Kind.CHECKS); // a daemon with files watches them, so a first round that hangs is missed
+    }
     Map<GroupName, Check> gone = new HashMap<>(ofGroups);
     for (GroupName group : probes.groupsCheckedOnSuccessor()) {
       gone.remove(group);

@@ -10,6 +10,8 @@ import dev.koi.node.port.Reread;
 import dev.koi.node.port.SelfCheck;
 import dev.koi.node.real.RealDisk;
 import dev.koi.node.state.Memory;
+import dev.koi.wire.state.DamagedState;
+import dev.koi.wire.state.StateCodec;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -50,7 +52,12 @@ final class StartCheck implements SelfCheck, AutoCloseable {
 
   private Optional<String> ofState(Path folder) {
     try {
-      RealDisk.readIn(folder, Memory.FILE);
+      byte[] saved = RealDisk.readIn(folder, Memory.FILE);
+      if (saved != null) {
+        var _ = StateCodec.decode(saved);
+      }
+    } catch (DamagedState e) {
+      return found("its state file cannot be understood", String.valueOf(e.getMessage()));
     } catch (IOException e) {
       String fault = e instanceof DamagedFile ? "is damaged" : "cannot be read";
       return found("its state file " + fault, Words.of(e));

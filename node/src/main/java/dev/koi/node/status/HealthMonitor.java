@@ -29,7 +29,7 @@ public final class HealthMonitor {
   // The health shares one message with the report of the services.
   private static final int MAX_FINDINGS = 8;
   private static final int MAX_CHARACTERS = 300;
-  private static final int MAX_EVIDENCE = 24;
+  static final int MAX_EVIDENCE = 24;
   private static final int MAX_DETAIL = 160;
 
   private final ClusterView cluster;
@@ -82,6 +82,7 @@ public final class HealthMonitor {
         all.stream()
             .sorted(
                 Comparator.comparing((Evidence each) -> each.group() != null)
+                    .thenComparing(this::isPlaceholder)
                     .thenComparing(Evidence::outcome)
                     .thenComparing(Evidence::expires))
             .limit(MAX_EVIDENCE)
@@ -91,6 +92,13 @@ public final class HealthMonitor {
       evidence = kept;
       sampled = null;
     }
+  }
+
+  /** A master reports these only so that they count as missing when it has lost the group. */
+  private boolean isPlaceholder(Evidence each) {
+    return each.group() != null
+        && each.kind() != Evidence.Kind.POOLER
+        && cluster.agreed().group(each.group()).isHeldBy(cluster.self().id());
   }
 
   List<Evidence> evidenceOf(Peer peer) {

@@ -39,6 +39,11 @@ final class ProofViews {
       }
       views.add(view(each, cluster));
     }
+    // A node with many groups leaves out proofs that have passed.
+    unprobed.removeIf(
+        group ->
+            facts.heard().reporting(group).stream()
+                .anyMatch(peer -> peer.health().evidence().size() >= HealthMonitor.MAX_EVIDENCE));
     for (GroupName group : unprobed) {
       if (facts.agreed().level() >= FeatureLevel.PROOFS && !facts.agreed().maintenance(group)) {
         String claim = claim(Evidence.Kind.CLIENT, group.text(), "");

@@ -5,6 +5,11 @@ refusals AS (
   SELECT * FROM clients c, (VALUES (true), (false)) AS side (own) WHERE (own OR NOT known) AND coalesce((
     SELECT r.auth_method = 'reject' FROM rules r
     WHERE r.own = side.own AND r.type <> CASE WHEN c.ssl THEN 'hostnossl' ELSE 'hostssl' END
+      -- It is not known here whether a client uses GSSAPI, and pg_has_role is true for any superuser.
+      AND NOT (r.auth_method = 'reject' AND (r.type LIKE '%gssenc'
+        OR ((r.database && '{samerole,samegroup}'
+            OR EXISTS (SELECT FROM unnest(r.user_name) AS u WHERE u LIKE '+_%'))
+          AND EXISTS (SELECT FROM pg_roles WHERE rolname = c.role AND rolsuper))))
       AND EXISTS (SELECT FROM unnest(r.database) AS d WHERE CASE
         WHEN d = 'sameuser' THEN c.database = c.role
         WHEN d IN ('samerole', 'samegroup') THEN
