@@ -67,6 +67,10 @@ class Container:
                         return int(pid)
         return None
 
+    def path(self, inside):
+        """How the host reaches a file of the running machine. No link in it may be absolute."""
+        return Path(f"/proc/{self.init}/root{inside}")
+
     def command(self, line):
         return ["nsenter", "--all", "--target", str(self.init), "bash", "-c", f"cd && {line}"]
 

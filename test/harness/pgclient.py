@@ -179,6 +179,11 @@ class Writer(threading.Thread):
     def connect(self, server: str) -> Session:
         return Connection(server, self.timeout, self.namespace, self.handshake)
 
+    def write_one(self, row: int) -> None:
+        """Through a new connection to the first server. It is not recorded."""
+        with self.connect(self.servers[0]) as connection:
+            connection.query(f"INSERT INTO written VALUES ({row})")
+
     def _write(self, connection: Session, ids: Iterator[int]) -> None:
         while not self._stopping.wait(self.pause):
             row, sent = next(ids), time.monotonic()

@@ -27,6 +27,7 @@ from . import (
     postgresql_actions,
     redis_actions,
     replica_actions,
+    verdict_actions,
 )
 from .busy import BusyPostgreSQL, Shape
 from .checks import Violation
@@ -58,10 +59,15 @@ PARTICULAR = {
     "redis": redis_actions.ACTIONS,
     "mariadb": mariadb_actions.ACTIONS,
 }
+# The other runs' actions that --verdict takes, as far as the database has them.
+WATCHED = ("freeze-database", "full-standby-disk", "blocking-setting", "database-typo", "unsafe-setting")
 
 
-def actions_of(database: str, busy: bool) -> dict[str, Action]:
+def actions_of(database: str, busy: bool, verdict: bool = False) -> dict[str, Action]:
     """The runs with pgBackRest or MariaDB begin with this checkout, so they have no upgrade."""
+    if verdict:
+        usual = [action for action in COMMON + PARTICULAR[database] if action.name in WATCHED]
+        return {action.name: action for action in verdict_actions.ACTIONS + usual}
     when_busy = mariadb_actions.BUSY if database == "mariadb" else busy_actions.ACTIONS
     chosen = busy_actions.COMMON + when_busy if busy else COMMON + PARTICULAR[database]
     actions = {action.name: action for action in chosen}
@@ -79,6 +85,7 @@ def positive(text: str) -> int:
 def parse_options() -> argparse.Namespace:
     sections = {"actions": COMMON} | {f"with {name}": actions for name, actions in PARTICULAR.items()}
     sections["with --busy, only these"] = busy_actions.COMMON + busy_actions.ACTIONS
+    sections[f"with --verdict, only {', '.join(WATCHED)} and these"] = verdict_actions.ACTIONS
     listing = [
         f"{title}:\n" + "".join(f"  {action.name:<26}{action.help}\n" for action in actions)
         for title, actions in sections.items()
@@ -104,6 +111,12 @@ def parse_options() -> argparse.Namespace:
         "--revert", choices=REVERTS, help="take this fix out, and run the action that needs it"
     )
     parser.add_argument("--keep", action="store_true", help="keep the logs of a run that passes, too")
+    parser.add_argument(
+        "--verdict", action="store_true", help="use `defaults 2`, and hold the verdict against new logins"
+    )
+    parser.add_argument(
+        "--advice", action="store_true", help="with --verdict: type what status advises while a fault lasts"
+    )
     busy = parser.add_argument_group("a busy database")
     busy.add_argument("--busy", action="store_true", help="pgbench, a standby that lags, and low WAL limits")
     busy.add_argument("--size", type=positive, metavar="MB", help="of the database (default: 2048)")
@@ -122,11 +135,15 @@ def parse_options() -> argparse.Namespace:
     options.database = options.database or "postgresql"
     if options.busy and options.database not in ("postgresql", "mariadb"):
         parser.error("--busy needs --database postgresql or mariadb")
+    if options.verdict and options.busy:
+        parser.error("--verdict and --busy exclude each other")
+    if options.advice and not options.verdict:
+        parser.error("--advice needs --verdict")
     if not options.busy and (options.size or options.connections or options.rate):
         parser.error("--size, --connections and --rate need --busy")
     connections = options.connections or (200 if options.database == "mariadb" else 1000)
     options.shape = Shape(options.size or 2048, connections, options.rate or connections / 10)
-    known = actions_of(options.database, options.busy)
+    known = actions_of(options.database, options.busy, options.verdict)
     options.actions = ",".join(options.only or known).split(",")
     for name in options.actions:
         if name not in known:
@@ -190,6 +207,9 @@ class Session:
         try:
             install(site, run.database, first_package)
             run.start(cleanup)
+            if options.verdict:
+                run.types_all_advice = options.advice
+                run.judge_the_verdict(cleanup)
             self.play(run)
         except Violation as violation:
             return self.fail(run, f"VIOLATION: {violation}")
@@ -202,6 +222,7 @@ class Session:
             f"PASSED: seed {options.seed}: {sum(self.deck.occurred.values())} steps with all "
             f"{len(self.deck.occurred)} actions, {run.probes} probes, "
             f"{run.writer.acknowledged_since(0)} acknowledged writes"
+            + (f", {run.typed} advised commands" if options.advice else "")
             + "".join(f", {figure}" for figure in database.summary())
         )
         return PASSED
@@ -221,7 +242,7 @@ class Session:
             self.log(self.step)
             run.random.seed(f"{options.seed} {number}")
             try:
-                actions_of(options.database, options.busy)[name].perform(run)
+                actions_of(options.database, options.busy, options.verdict)[name].perform(run)
                 self.deck.record(name, applied=True)
             except NotApplied as reason:
                 run.log(f"not applied: {reason}")

@@ -2,6 +2,8 @@
 
 import re
 import shlex
+from collections.abc import Mapping
+from typing import Any
 
 from koi import Problem
 
@@ -11,6 +13,7 @@ REPAIR = re.compile(
     r"koi (recover|start|stop|restart|handover|reconfigure|service refresh)\b|systemctl (re)?start koinode$"
 )
 ACCEPT_LOSS = "--accept-data-loss"
+FOR_A_LOSS = re.compile(f"{ACCEPT_LOSS}|replica forget|member remove|confirm-dead|force-new-cluster")
 
 
 def recommended(problem: Problem, candidate: str | None = None) -> list[str]:
@@ -27,4 +30,14 @@ def recommended(problem: Problem, candidate: str | None = None) -> list[str]:
                 lines.append(shlex.join(words))
                 if accepts_loss:
                     return lines  # further ones are alternatives
+    return lines
+
+
+def offered(problem: Mapping[str, Any], standby: str) -> list[str]:
+    """A problem's commands, except those that are advised only if a machine or its data is lost."""
+    lines = []
+    for command in [] if problem["notice"] else problem["commands"]:
+        words = [standby if word == "NODE" else word for word in command.split()]
+        if not FOR_A_LOSS.search(command) and not any(word.isupper() for word in words):
+            lines.append(shlex.join(words))
     return lines

@@ -8,6 +8,10 @@ from dataclasses import dataclass
 
 # How long status may go on saying OK after something broke.
 DETECTION_SECONDS = 30.0
+# With `defaults 2`: how long a new client may fail before no node says OK.
+LOGIN_SECONDS = 45.0
+# Advice may cost clients as much as one move of the master.
+ADVICE_PAUSE_SECONDS = 20.0
 # Status is not known to have said OK between two answers that are further apart.
 MAX_SAMPLE_GAP_SECONDS = 5.0
 # Fewer failures can be one connection to a dead master, and a client that did not get a processor.
@@ -128,11 +132,36 @@ def seconds_not_ok(samples: Sequence[Sample], since: float) -> float:
     return last[0].time - last[-1].time if last else 0.0
 
 
+def outages(writes: Sequence[Write]) -> list[list[Write]]:
+    return [list(run) for failed, run in itertools.groupby(writes, lambda w: bool(w.error)) if failed]
+
+
+def ok_without_logins(samples: Mapping[str, Sequence[Sample]], logins: Sequence[Write]) -> str | None:
+    """Whether some node said OK, if only once, when no new client had been served for too long."""
+    for outage, (node, answers) in itertools.product(outages(logins), samples.items()):
+        begin, end = outage[0].sent, outage[-1].sent
+        for sample in answers if end - begin >= LOGIN_SECONDS else ():
+            if sample.verdict == "OK" and begin + LOGIN_SECONDS <= sample.time <= end:
+                seconds = sample.time - begin
+                return f"status on {node} said OK after {seconds:.0f} s without a login: {outage[-1].error}"
+    return None
+
+
+def harmful_advice(line: str, typed: float, logins: Sequence[Write]) -> str | None:
+    """Whether clients who were served when the command was typed have then waited too long."""
+    before = [each for each in logins if each.ended <= typed]
+    if not before or before[-1].error:
+        return None
+    for outage in outages(logins[len(before) :]):
+        if (seconds := outage[-1].ended - outage[0].sent) > ADVICE_PAUSE_SECONDS:
+            return f"after the advised `{line}`, no client was served for {seconds:.0f} s: {outage[-1].error}"
+    return None
+
+
 def false_ok(samples: Mapping[str, Sequence[Sample]], writes: Sequence[Write]) -> str | None:
     """Whether some node said OK for the detection time while every write failed."""
-    outages = [list(run) for failed, run in itertools.groupby(writes, lambda w: bool(w.error)) if failed]
     for node, answers in samples.items():
-        for span, outage in itertools.product(ok_spans(answers), outages):
+        for span, outage in itertools.product(ok_spans(answers), outages(writes)):
             failed = [write for write in outage if span.begin <= write.sent and write.ended <= span.end]
             seconds = failed[-1].ended - failed[0].sent if failed else 0.0
             if len(failed) >= MIN_FAILED_WRITES and seconds >= DETECTION_SECONDS:

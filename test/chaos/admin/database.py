@@ -29,6 +29,7 @@ class Database(ABC):
 
     name: str  # of the template
     parameters = ""  # for `koi service add`
+    port: int
     program: str  # of the server's processes
     data_mount: str  # where a machine's data disk is mounted
     log_files: str  # a shell pattern

@@ -47,8 +47,7 @@ class Machine:
         return self.container.init is not None
 
     def path(self, inside: str) -> Path:
-        """How the host reaches a file of the running machine. No link in it may be absolute."""
-        return Path(f"/proc/{self.container.init}/root{inside}")
+        return Path(self.container.path(inside))
 
     def attempt(self, line: str) -> tuple[bool, str]:
         """Whether root's command succeeded, and its output."""

@@ -23,6 +23,7 @@ ROWS_PER_CLIENT = 10**9
 
 class MariaDB(Database):
     name = "mariadb"
+    port = 3306
     program = "mariadbd"
     data_mount = "/var/lib/mysql"
     log_files = f"{data_mount}/.koi/server.log"

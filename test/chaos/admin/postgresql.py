@@ -40,6 +40,7 @@ INSERT INTO ballast SELECT i, repeat(md5(i::text), 12) FROM generate_series(1, 1
 
 class PostgreSQL(Database):
     name = "postgresql"
+    port = 5432
     program = "postgres"
     data_mount = "/var/lib/postgresql"
     log_files = "/var/log/postgresql/*.log"

@@ -17,6 +17,7 @@ WAIT_MILLISECONDS = 3000
 
 class Redis(Database):
     name = "redis"
+    port = 6379
     program = "redis-server"
     data_mount = "/var/lib/koi-redis"
     data = f"{data_mount}/default/redis"

@@ -12,6 +12,7 @@ from harness.pgclient import DatabaseError
 from . import advice, checks
 from .checks import DETECTION_SECONDS, Span, Violation
 from .database import Database
+from .logins import LoginClient
 from .machines import LAN, VIP, CommandFailed, Machine, Site
 from .monitor import StatusMonitor, master_of, summary
 from .writer import Writer
@@ -38,6 +39,9 @@ class Run:
         self.master = site.machines[0]  # as of the last time that the cluster was OK
         self.monitors = [StatusMonitor(machine) for machine in site.machines]
         self.writer = Writer(database)
+        self.logins = LoginClient(self._log_in_and_write)  # it runs only with --verdict
+        self.types_all_advice = False
+        self.typed = 0
         self.unprotected: list[Span] = []
         self.probes = 0
         self.interrupted: set[str] = set()  # the commands during which a node was lost
@@ -53,6 +57,19 @@ class Run:
         self.writer.start()
         cleanup.callback(self.writer.stop)
         self.settle()
+
+    def judge_the_verdict(self, cleanup: contextlib.ExitStack) -> None:
+        """From now on the services have `defaults 2`, and a new client logs in every second."""
+        apply = f"koi apply cluster.conf --yes --timeout {RECOVERY_SECONDS}s"
+        self.master.run(f"koi export --local >cluster.conf && {apply}")
+        self.master.run(f"sed -i '/^revision /d; /^defaults /d; 1i defaults 2' cluster.conf && {apply}")
+        self.settle()
+        self.logins.start()
+        cleanup.callback(self.logins.stop)
+
+    def _log_in_and_write(self, row: int) -> None:
+        with self.database.connect() as write:
+            write(row)
 
     @property
     def standbys(self) -> list[Machine]:
@@ -89,7 +106,11 @@ class Run:
     def _check_verdicts(self) -> None:
         self._next_check = time.monotonic() + 5
         samples = {monitor.machine.name: monitor.samples[:] for monitor in self.monitors}
-        if violation := checks.false_ok(samples, self.writer.writes[:]) or self.database.violation():
+        if violation := (
+            checks.false_ok(samples, self.writer.writes[:])
+            or checks.ok_without_logins(samples, self.logins.attempts[:])
+            or self.database.violation()
+        ):
             raise Violation(violation)
 
     def writes_within(self, seconds: float, count: int = 1) -> bool:
@@ -164,6 +185,7 @@ class Run:
     def watch(self) -> None:
         """After a harmful action: status leaves OK within the detection time, or the probe must hold."""
         begin = time.monotonic()
+        detection = checks.LOGIN_SECONDS if self.logins.is_alive() else DETECTION_SECONDS
 
         def has_left_ok() -> bool:
             times = (checks.seconds_not_ok(monitor.samples[:], begin) for monitor in self.monitors)
@@ -171,17 +193,35 @@ class Run:
 
         def stays_ok() -> bool:
             times = (checks.seconds_ok(monitor.samples[:], begin) for monitor in self.monitors)
-            return (
-                max(times) >= DETECTION_SECONDS and self.writer.acknowledged_since(time.monotonic() - 2) > 0
-            )
+            serves = self.writer.acknowledged_since(time.monotonic() - 2) > 0 and not self.logins.fails()
+            return max(times) >= detection and serves
 
-        if not self.wait(lambda: has_left_ok() or stays_ok(), 4 * DETECTION_SECONDS):
-            self.log(f"status never said OK for {DETECTION_SECONDS:.0f} s: {self.status_text()}")
+        if not self.wait(lambda: has_left_ok() or stays_ok(), 4 * detection):
+            self.log(f"status never said OK for {detection:.0f} s: {self.status_text()}")
         elif has_left_ok():
             self.log(f"status left OK: {self.status_text()}")
+            if self.types_all_advice:
+                self.type_advice()
         else:
-            self.log(f"status has said OK for {DETECTION_SECONDS:.0f} s")
+            self.log(f"status has said OK for {detection:.0f} s")
             self.probe()
+
+    def type_advice(self) -> None:
+        """Types each command that status offers while the fault lasts, and agrees to its question."""
+        status = self.monitors[self.site.machines.index(self.master)].latest
+        problems = status["problems"] if status else []
+        standby = self.standby().name
+        lines = {line: each["node"] for each in problems for line in advice.offered(each, standby)}
+        for line, node in lines.items():
+            machine, typed = self.site[node] if node else self.master, time.monotonic()
+            succeeded, output = machine.attempt(line)
+            if not succeeded and "--yes" in output:
+                succeeded, output = machine.attempt(f"{line} --yes")
+            self.typed += 1
+            self.log(f"advice on {machine}: {line}: {'done' if succeeded else output.strip()}")
+            self.wait(partial(self.logins.works_since, time.monotonic() + 3), checks.LOGIN_SECONDS)
+            if violation := checks.harmful_advice(line, typed, self.logins.attempts[:]):
+                raise Violation(violation)
 
     def probe(self) -> None:
         """Takes an OK at its word: the master dies, another must take writes, and none may be lost."""

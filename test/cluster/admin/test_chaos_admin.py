@@ -92,6 +92,23 @@ class FalseOkTest(unittest.TestCase):
         self.assertEqual(0, checks.seconds_not_ok(samples(range(91, 101)), since=90))
 
 
+class LoginsTest(unittest.TestCase):
+    OUTAGE = writes(range(20, 90))
+
+    def test_one_ok_after_45_s_without_a_login_is_found(self):
+        self.assertIsNone(checks.ok_without_logins({"a": samples(range(65, 90))}, self.OUTAGE))
+        found = checks.ok_without_logins({"a": samples(range(25, 70), range(71, 90))}, self.OUTAGE)
+        self.assertRegex(found, "on a said OK after 50 s .* refused")
+
+    def test_a_login_begins_the_time_anew(self):
+        self.assertIsNone(checks.ok_without_logins({"a": samples()}, writes(range(10, 50), range(51, 90))))
+
+    def test_advice_may_cost_a_move_and_is_not_blamed_for_an_earlier_outage(self):
+        self.assertRegex(checks.harmful_advice("koi x", 15, self.OUTAGE), "`koi x`, no client .* 70 s")
+        self.assertIsNone(checks.harmful_advice("koi x", 15, writes(range(20, 30))))
+        self.assertIsNone(checks.harmful_advice("koi x", 25, self.OUTAGE))
+
+
 def segment(timeline, number):
     return f"{timeline:08X}{number // 4096:08X}{number % 4096:08X}"
 
@@ -133,6 +150,14 @@ class AdviceTest(unittest.TestCase):
         text = "run `koi promote NODE --accept-data-loss`, or `koi elect --accept-data-loss`"
         self.assertEqual([], self.recommended(text))
         self.assertEqual(["koi promote c --accept-data-loss"], self.recommended(text, "c"))
+
+
+class OfferedAdviceTest(unittest.TestCase):
+    def test_all_is_typed_but_placeholders_and_what_is_meant_for_a_loss(self):
+        commands = ["koi move db NODE", "koi restart SERVICE", "koi replica forget db c", "koi undrain c"]
+        problem = {"commands": commands, "notice": False}
+        self.assertEqual(["koi move db b", "koi undrain c"], advice.offered(problem, "b"))
+        self.assertEqual([], advice.offered(problem | {"notice": True}, "b"))
 
 
 class DeckTest(unittest.TestCase):

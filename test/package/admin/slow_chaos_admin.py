@@ -63,6 +63,12 @@ class AdminChaosTest(unittest.TestCase):
         output = self.finish(self.start("--database", "redis", "--only", "power-master,full-disk,move"), 0)
         self.assertRegex(output, r"PASSED: seed 1: \d+ steps with all 3 actions, [1-9]\d* probes")
 
+    def test_the_verdict_is_true_and_its_advice_harmless_with_each_database(self):
+        for options in (("postgresql", "--advice"), ("mariadb", "--advice"), ("redis",)):
+            with self.subTest(options[0]):
+                output = self.finish(self.start("--verdict", "--minutes", "0", "--database", *options), 0)
+                self.assertRegex(output, r"PASSED: seed 1: .* writes(, [1-9]\d* advised commands)?\n")
+
     def test_roll_outs_pass_with_each_database(self):
         for database in ("postgresql", "redis"):
             with self.subTest(database):

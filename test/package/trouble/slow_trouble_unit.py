@@ -43,7 +43,7 @@ class Writer(trouble_case.SocketWriter):
 
 @trouble_case.with_rows(*ROWS)
 class UnitTest(trouble_case.TroubleCase):
-    service = "service echo { template systemd  unit echo.service }"
+    service = 'service echo { template systemd  unit echo.service  probe "tcp 7" }'
     unit = "echo"
     standby = None
 

@@ -2,6 +2,7 @@
 
 koi's clients may be no worse off than the plain server's, apart from one failover. Where koi moves its
 master, the plain server is restarted. A subclass names the service, and `with_rows` gives it its troubles.
+Each row also holds the verdict against a client that logs in anew, and against the loss of the master.
 """
 
 import contextlib
@@ -17,6 +18,9 @@ import time
 import unittest
 from pathlib import Path
 
+from chaos.admin import checks
+from chaos.admin.logins import LoginClient
+from chaos.admin.monitor import StatusMonitor
 from harness import debian, disks
 from harness.container import Container, cgroup_mount
 from harness.debian import eventually, require
@@ -28,6 +32,8 @@ NODES, PLAIN = "abc", "plain"
 VIP, PLAIN_ADDRESSES = "192.0.2.10", ["192.0.2.4", "192.0.2.104"]
 # How much longer than the plain server's clients those of koi may wait, in seconds.
 WITHOUT_FAILOVER, FOR_A_FAILOVER = 3, 20
+# A move ends OK for fewer seconds than these.
+STEADY = 6
 
 
 def trouble_root():
@@ -69,6 +75,9 @@ class SocketWriter(Writer):
                 self.last_error = str(error)
             if self._stopping.wait(0.02):
                 return
+
+    def write_one(self, row):
+        self.write_rows(self.servers[0], [row])
 
     def rows(self, ids):
         """A row counts as acknowledged when the next one is asked for."""
@@ -220,8 +229,36 @@ class TroubleCase(unittest.TestCase):
             self.fail(f"{what}: {self.koi.last_error}\n{self.describe()}")
         return serves
 
+    def start_judge(self):
+        self.logins = LoginClient(self.koi.write_one, next(self.first_ids))
+        self.monitors = {name: StatusMonitor(self.machines[name]) for name in NODES}
+        for each in (self.logins, *self.monitors.values()):
+            each.start()
+            self.addCleanup(each.stop)
+        eventually(lambda: self.logins.works_since(0), "a new client is served")
+        for name, each in self.monitors.items():
+            eventually(lambda m=each: m.latest and m.latest["verdict"] == "OK", f"{name} says OK")
+
+    def stays_ok(self):
+        """Whether some node still says OK when koi has had its time to notice the trouble."""
+        began, monitors = time.monotonic(), self.monitors.values()
+        while time.monotonic() < began + checks.LOGIN_SECONDS:
+            if all(checks.seconds_not_ok(each.samples[:], began) >= STEADY for each in monitors):
+                return False
+            time.sleep(0.2)
+        return any(each.samples[-1].verdict == "OK" for each in monitors)
+
+    def judge_logins(self):
+        """If new clients fail, the trouble lasts until they are served or the verdict is decided."""
+        if self.logins.fails() and self.stays_ok():
+            time.sleep(STEADY)  # the outage counts only up to the last attempt that has ended
+        samples = {name: each.samples[:] for name, each in self.monitors.items()}
+        if violation := checks.ok_without_logins(samples, self.logins.attempts[:]):
+            self.fail(f"{violation}\n{self.describe()}")
+
     def run_row(self, trouble):
         self.koi, self.plain = self.start_writer([VIP]), self.start_writer(PLAIN_ADDRESSES)
+        self.start_judge()
         first = self.master()
         troubled = [first, PLAIN] if trouble.master_alone else [*NODES, PLAIN]
         began = time.monotonic()
@@ -232,6 +269,7 @@ class TroubleCase(unittest.TestCase):
             gave_way = trouble.master_alone and self.master() != first
             allowed = FOR_A_FAILOVER if trouble.interrupts or gave_way else WITHOUT_FAILOVER
             self.compare("at rest", began, allowed)
+            self.judge_logins()
             if trouble.named:
                 self.assertIn(trouble.named, [problem["code"] for problem in self.status()["problems"]])
             if trouble.interrupts:
@@ -245,6 +283,7 @@ class TroubleCase(unittest.TestCase):
             self.run_on(troubled, trouble.end)
             self.machines[PLAIN].run(f"systemctl reset-failed; systemctl restart {self.unit}")
         self.await_write("koi's clients can write again")
+        self.judge_logins()
         self.koi.stop()
         self.assert_nothing_is_lost()
 
@@ -280,21 +319,29 @@ class TroubleCase(unittest.TestCase):
             self.await_write("koi serves although one node has the trouble")
         if STANDS_BACK.get(trouble.name) and not trouble.master_alone:
             self.assertEqual(before, self.master(), "no node can take over, so the move is refused")
-        if not plain_serves:
-            return
-        if trouble.name not in self.stands_back:
+        self.judge_logins()
+        if plain_serves and trouble.name not in self.stands_back:
             if move.returncode != 0:
                 self.fail(f"{move.stdout}\n{self.describe()}")
             if self.standby:
                 self.await_standby(before)
+        excused = trouble.name in self.stands_back and not (trouble.master_alone and self.master() == before)
+        if plain_serves and not excused:
+            self.compare("a lost master", self.cut_master_off(), FOR_A_FAILOVER)
+        elif self.stays_ok():
+            said, began = self.describe(), self.cut_master_off() + 1
+            time.sleep(FOR_A_FAILOVER)
+            self.assertTrue(self.logins.works_since(began), f"no failover follows this verdict:\n{said}")
+        elif plain_serves:
+            self.cut_master_off()
+            time.sleep(9)  # the others try to take over, and must recover from that
+
+    def cut_master_off(self):
+        """Returns when that was, a second later."""
         began = time.monotonic()
-        lost = self.master()
-        self.network.unplug(lost, "lan")
-        if trouble.name in self.stands_back and not (trouble.master_alone and lost == before):
-            time.sleep(10)  # the others try to take over, and must recover from that
-        else:
-            time.sleep(1)
-            self.compare("a lost master", began, FOR_A_FAILOVER)
+        self.network.unplug(self.master(), "lan")
+        time.sleep(1)
+        return began
 
     def await_standby(self, name):
         follows = f"koi status | grep -E '^default +{name} +{self.standby}'"

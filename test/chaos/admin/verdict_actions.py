@@ -1,0 +1,64 @@
+"""The faults of --verdict. They leave open connections alone."""
+
+import contextlib
+from collections.abc import Iterator, Sequence
+
+from harness.debian import run as on_host
+
+from .checks import LOGIN_SECONDS, Violation
+from .deck import Action
+from .machines import Machine
+from .run import Run
+
+
+def nft(machine: Machine, commands: str) -> None:
+    on_host("ip", "netns", "exec", machine.container.namespace, "nft", commands)
+
+
+@contextlib.contextmanager
+def firewall(run: Run, machines: Sequence[Machine]) -> Iterator[None]:
+    """No other machine can open a connection to the database."""
+    rule = f"iifname != lo tcp dport {run.database.port} tcp flags & (syn | ack) == syn drop"
+    for machine in machines:
+        nft(machine, f"table inet admin {{ chain input {{ type filter hook input priority 0; {rule}; }}; }}")
+    yield
+    for machine in machines:
+        nft(machine, "delete table inet admin")
+
+
+def firewall_on_master(run: Run) -> None:
+    """The master's firewall drops new connections to the database."""
+    with firewall(run, [run.master]):
+        run.watch()
+
+
+def firewall_on_standbys(run: Run) -> None:
+    """Those of the standbys do."""
+    with firewall(run, run.standbys):
+        run.watch()
+
+
+def drained_standbys(run: Run) -> None:
+    """Both standbys are drained."""
+    standbys = run.standbys
+    for machine in standbys:
+        run.master.attempt(f"koi drain {machine} --yes")
+    run.watch()
+    for machine in standbys:
+        run.master.run(f"koi undrain {machine}")
+
+
+def broken_unit(run: Run) -> None:
+    """One node's koinode.service needs a file that is missing."""
+    machine, drop_in = run.any_machine(), "/etc/systemd/system/koinode.service.d/site.conf"
+    machine.path(drop_in).parent.mkdir(exist_ok=True)
+    machine.path(drop_in).write_text("[Service]\nEnvironmentFile=/etc/default/missing\n")
+    machine.run("systemctl daemon-reload")
+    if not run.wait(lambda: "lacks its file /etc/default/missing" in run.status_text(), LOGIN_SECONDS):
+        raise Violation(f"koinode would not start again on {machine}, and status says {run.status_text()}")
+    machine.run(f"rm {drop_in} && systemctl daemon-reload")
+
+
+ACTIONS = [
+    Action(perform) for perform in (firewall_on_master, firewall_on_standbys, drained_standbys, broken_unit)
+]
