@@ -3,8 +3,11 @@
 import re
 import unittest
 
+from harness.network import run
 from lifecycle_case import LifecycleCase
 from manual import blocks, run_block
+
+VIP = "10.9.0.100"
 
 
 class AddressCase(LifecycleCase):
@@ -16,6 +19,9 @@ class AddressCase(LifecycleCase):
 
     def peers_file(self, name: str) -> str:
         return (self.site[name].folder / "etc/koi.conf.peers").read_text()
+
+    def await_recorded(self, name: str, address: str) -> None:
+        self.eventually(lambda: f"address {address}:" in self.peers_file(name), f"{name} has {address}")
 
     def old_addresses(self) -> list[str]:
         return re.findall(r"(?m)^address 10\.9\.0\.\d:.*", "".join(map(self.peers_file, self.names)))
@@ -35,10 +41,30 @@ class ByTheManual(AddressCase):
         self.eventually(lambda: not self.old_addresses(), "the peers files have no old address")
 
 
-class WithoutAnEdit(AddressCase):
-    def await_recorded(self, name: str, address: str) -> None:
-        self.eventually(lambda: f"address {address}:" in self.peers_file(name), f"{name} has {address}")
+class WithAWitness(AddressCase):
+    def ip(self, name: str, *words: str) -> str:
+        return run("ip", "-n", self.site.network.machine(name), *words)
 
+    def holder(self) -> str | None:
+        return next((name for name in "ab" if VIP in self.ip(name, "address")), None)
+
+    def test_it_records_no_virtual_ip_although_it_has_no_services(self) -> None:
+        first, second = self.found()
+        self.join("b", first)
+        self.join("c", second, "--witness")
+        self.whole("abc")
+        definition = self.site["a"].folder / "cluster.conf"
+        definition.write_text(f"service vip {{ template vip  address {VIP}/24 }}\n")
+        self.obeyed(self.site["a"], "apply", str(definition), "--yes", "--settle", "0")
+        master = self.eventually(self.holder, "a node has the address")
+        self.ip(master, "route", "replace", "10.9.0.0/24", "dev", "lan", "src", VIP)
+        other = "b" if master == "a" else "a"
+        self.reboot_at_new_address(other)
+        self.await_recorded("c", f"10.9.0.2{self.names.index(other) + 1}")
+        self.assertNotIn(VIP, self.peers_file("c"))
+
+
+class WithoutAnEdit(AddressCase):
     def test_the_voters_find_each_other(self) -> None:
         self.three()
         for number, name in enumerate(self.names, 1):

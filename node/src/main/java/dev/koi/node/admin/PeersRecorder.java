@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -89,7 +90,7 @@ final class PeersRecorder {
     PeersFile current = current(member, now);
     if (!current.equals(saved) && !current.electors().isEmpty()) {
       saving = true;
-      Set<String> ofServices = serviceAddresses().keySet();
+      Set<String> ofServices = serviceAddresses(now).keySet();
       List<Endpoint> dropped =
           before(voters).addresses().stream()
               .filter(
@@ -137,9 +138,19 @@ final class PeersRecorder {
     return before == null ? new PeersFile(voters, List.of()) : before;
   }
 
-  /** Also those of a service that is refused because its address was recorded as a node's. */
-  private Map<String, GroupName> serviceAddresses() {
+  /**
+   * A witness has no services, and knows only those that the others report. A node's own include
+   * one that is refused because its address was recorded as a node's.
+   */
+  private Map<String, GroupName> serviceAddresses(Moment now) {
     Map<String, GroupName> addresses = new HashMap<>();
+    for (GroupName group : cluster.heard().reportedGroups()) {
+      for (Peer peer : cluster.heard().freshReporting(group, now, SILENT_AFTER)) {
+        Objects.requireNonNull(peer.group(group))
+            .resources()
+            .forEach(resource -> addresses.put(resource, group));
+      }
+    }
     for (GroupName group :
         services.groups(each -> each.options().type() instanceof ServiceType.Vip)) {
       for (ServiceSpec service : services.services(group)) {
@@ -153,7 +164,7 @@ final class PeersRecorder {
 
   private PeerSightings sightings(List<NodeName> voters, Moment now) {
     Set<NodeName> heard = new HashSet<>(Set.of(self.settings().name()));
-    Map<String, GroupName> ofServices = serviceAddresses();
+    Map<String, GroupName> ofServices = serviceAddresses(now);
     Set<Endpoint> ofMasters = new HashSet<>();
     Set<Endpoint> ofVoters = new HashSet<>();
     Set<Endpoint> configured = new HashSet<>();
