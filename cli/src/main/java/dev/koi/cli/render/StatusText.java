@@ -159,7 +159,7 @@ public final class StatusText {
     }
     boolean several = view.groups().size() > 1;
     if (several) {
-      headers.add("MASTERS");
+      headers.add("MASTER OF");
     }
     if (!brief) {
       headers.add("SERVICES"); // a summary does not have them all
@@ -183,7 +183,7 @@ public final class StatusText {
         row.add(Cell.of(node.id()));
       }
       if (several) {
-        row.add(Cell.of(Integer.toString(masters(node))));
+        row.add(Cell.of(mastered(node)));
       }
       if (!brief) {
         row.add(Cell.of(summary(node)));
@@ -217,12 +217,13 @@ public final class StatusText {
     return electors;
   }
 
-  private int masters(StatusView.Node node) {
-    int count = 0;
-    for (StatusView.Group group : view.groups()) {
-      count += node.name().equals(group.master()) ? 1 : 0;
-    }
-    return count;
+  private String mastered(StatusView.Node node) {
+    List<String> groups =
+        view.groups().stream()
+            .filter(group -> node.name().equals(group.master()))
+            .map(StatusView.Group::name)
+            .toList();
+    return groups.isEmpty() ? "-" : groups.size() == 1 ? groups.getFirst() : groups.size() + " groups";
   }
 
   /** What an operator has set for a node, such as {@code " (drained)"}; empty if nothing. */
