@@ -6,6 +6,12 @@ fail() {
   exit 1
 }
 
+# fail_quoting WORDS ANSWER: everyone reads why a probe has failed, so a server's answer is only logged.
+fail_quoting() {
+  printf 'KOI_QUOTE %s\n' "$2" >&2
+  fail "$1; koinode's log on $KOI_NODE has its answer"
+}
+
 # A program has not started, which `timeout` says with 125 to 127. That is no verdict on the server.
 not_started() {
   printf '%s\n' "$*" >&2

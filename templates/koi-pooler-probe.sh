@@ -26,5 +26,5 @@ t") fail "PgBouncer at $2 leads to a standby" ;;
       ;;
   esac
   cause=$(printf '%s\n' "$answer" | head -n 1)
-  fail "PgBouncer at $2: ${cause##*[A-Z]:  }"
+  fail_quoting "PgBouncer at $2 fails the probe" "$cause"
 }

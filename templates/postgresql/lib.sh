@@ -10,6 +10,12 @@ fail() {
   exit 1
 }
 
+# fail_quoting WORDS ANSWER: everyone reads why a probe has failed, so a server's answer is only logged.
+fail_quoting() {
+  printf 'KOI_QUOTE %s\n' "$2" >&2
+  fail "$1; koinode's log on $KOI_NODE has its answer"
+}
+
 if [ -L "$POSTGRES" ]; then POSTGRES=$(readlink -f "$POSTGRES"); fi
 BIN=${POSTGRES%/*}
 # Where the packages of Debian, PGDG and RHEL have their data. The last two have one unit that runs it.

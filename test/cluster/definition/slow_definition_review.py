@@ -1,9 +1,12 @@
 """What `koi apply` says of the network and the machines before it changes anything."""
 
+import socket
+
 from definition_case import DefinitionCase, witness
 
 from harness.machines import now
 from harness.network import run
+from harness.pgclient import network_namespace
 from harness.versions import HANDOVER_LEASE
 
 HELD, STRANGER = "10.9.0.100", "10.9.0.77"
@@ -41,6 +44,17 @@ class ReviewTest(DefinitionCase):
         self.assertRegex(self.warnings(vip(f"{HELD}/2")), r"^on a, b, c: caution: .*is a /24.*$")
         for harmless in (vip("10.9.0.101/24"), vip(HELD), vip(STRANGER, "probe_time 0")):
             self.assertEqual("", self.warnings(harmless))
+
+    def test_a_client_that_would_lose_its_address_is_named(self):
+        master = self.begin_with(witness() + vip(f"{HELD}/24"))
+        with network_namespace(self.site.network.machine(master)):
+            self.enterContext(socket.create_server(("", 8080)))
+        self.assertEqual("", self.warnings(vip("10.9.0.101/24")))
+        with network_namespace(self.site.network.machine("client")):
+            self.enterContext(socket.create_connection((HELD, 8080), 30))
+        lost = f"on {master}: caution: service vip would no longer serve at {HELD} port 8080, to which 10."
+        self.assertIn(lost, self.warnings(vip("10.9.0.101/24")))
+        self.assertEqual("", self.warnings(vip(HELD)))
 
     def test_a_new_runner_does_not_take_the_master_for_a_stranger(self):
         group = f'group web {{ runners "RUNNERS"  {vip("10.9.0.102/24")} }}\n'

@@ -12,6 +12,13 @@ class PrepareTest(ScriptsCase):
     def prepare(self, code):
         return self.b.run("./prepare", code=code, KOI_PREPARE="successor", KOI_MASTER="a")
 
+    def test_a_failed_probe_ends_with_the_error_number_and_not_the_servers_text(self):
+        self.form(self.b)
+        probe = {"KOI_PROBE_ADDRESS": self.a.address, "KOI_PROBE_SERIES": "s", "KOI_TIMEOUT_MS": 60000}
+        *earlier, last = self.b.run("./probe", code=1, KOI_PROBE="use", **probe).splitlines()
+        self.assertRegex(earlier[-1], "^KOI_QUOTE .*koi_probe")
+        self.assertRegex(last, r"answers with the error 1\d+; koinode's log has its text$")
+
     def test_successor_is_ready_only_without_a_backlog_and_with_the_plugins_for_logins(self):
         a, b = self.a, self.b
         self.form(b)

@@ -120,6 +120,14 @@ class TlsTest(ScriptsCase):
         self.a.insert(2)
         self.b.await_rows("1 2")
 
+    def test_a_connected_client_is_named_before_tls_is_required(self):
+        self.form(self.b)
+        change = LEVEL | {"KOI_CHANGED": "TLS_MODE", "KOI_SETTINGS": "koi.tls=require"}
+        self.issue("issued", self.a)
+        self.assertNotIn("KOI_CAUTION", self.a.run("./validate", **change))
+        with self.a.client():
+            self.assertRegex(self.a.run("./validate", **change), "KOI_CAUTION .* the user app from 127")
+
     def test_required_tls_with_an_own_certificate_admits_a_standby_that_has_not_changed_yet(self):
         a, b = self.a, self.b
         self.issue("own", a)

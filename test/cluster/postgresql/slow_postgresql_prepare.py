@@ -37,6 +37,20 @@ class PrepareTest(BusyCase):
         b.await_answer("SHOW default_transaction_read_only", "on")
         self.assertIn("would refuse writes", self.prepare(1))
 
+    def test_successor_has_what_only_a_promotion_needs(self):
+        b = self.b
+        self.form(b)
+        self.await_rows(b, "1")
+        (b.data / "pg_wal/lost+found").mkdir(0o500)
+        for command, code in (("cd . && true", 0), ("/missing/notify.sh %r", 1), ("", 0)):
+            b.alter_system(f"recovery_end_command = '{command}'")
+            b.await_answer("SHOW recovery_end_command", command)
+            self.assertEqual(bool(code), "cannot run /missing/notify.sh" in self.prepare(code))
+        for path in (b.data / "pg_wal", b.data / "base/1/pg_filenode.map"):
+            path.chmod(0o500)
+            self.assertIn(f"cannot write to {path}", self.prepare(1))
+            path.chmod(0o700)
+
     def test_master_writes_its_checkpoint_before_the_demotion(self):
         a = self.a
 

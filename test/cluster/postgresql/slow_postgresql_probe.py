@@ -19,6 +19,14 @@ class ProbeTest(BusyCase):
             )
         )
 
+    def test_a_failure_ends_with_the_sqlstate_and_not_the_servers_text(self) -> None:
+        self.form()
+        self.probe("setup")
+        self.a.sql("ALTER TABLE koi_probe.writes ADD CONSTRAINT secret CHECK (false) NOT VALID")
+        *earlier, last = self.probe("use", code=1).splitlines()
+        self.assertRegex(earlier[-1], "^KOI_QUOTE .*secret")
+        self.assertRegex(last, "fails the probe with SQLSTATE 23514; koinode's log on db-1 has its answer$")
+
     def test_it_stays_out_of_a_publication_of_all_tables(self) -> None:
         self.form()
         self.a.sql("CREATE PUBLICATION feed FOR ALL TABLES")
@@ -81,6 +89,12 @@ class ProbeTest(BusyCase):
         a.variables["KOI_FEATURE_LEVEL"] = "7"
         rules.write_text("host all app all reject\n" + "".join(own))
         a.await_checked(a, "POSTGRESQL_CLIENTS_LOCKED_OUT.*the user app to the database postgres")
+
+    def test_status_says_when_no_database_accepts_a_login(self) -> None:
+        self.form()
+        self.a.variables["KOI_FEATURE_LEVEL"] = "7"
+        self.a.sql("CREATE DATABASE shop CONNECTION LIMIT 0")
+        self.a.await_checked(self.a, "POSTGRESQL_CLIENTS_LOCKED_OUT.*None of your databases")
 
     def test_status_names_unlogged_rows_unless_their_loss_is_accepted(self) -> None:
         self.form_with("")

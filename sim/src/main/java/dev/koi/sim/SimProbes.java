@@ -102,7 +102,9 @@ final class SimProbes {
                             : result.of(call.services().getLast().name())));
               }
             };
-        long takes = call.step() == ProbeCall.Step.ROUTINE ? LOOK : chance.millis(10, 80);
+        boolean routine =
+            call.step() == ProbeCall.Step.ROUTINE || call.step() == ProbeCall.Step.ROUTINE_REACH;
+        long takes = routine ? LOOK : chance.millis(10, 80);
         stage.after(takes, () -> perform(ticket, node, call, end));
       }
 
@@ -151,6 +153,7 @@ final class SimProbes {
                   ? ProbeCall.Result.failed("simulated: it would lose rows")
                   : dumping.contains(node.name()) ? ProbeCall.Result.waiting("a dump") : WELL);
       case SUCCESSOR, MASTER, CANCEL -> end.accept(prepare(node, call.step()));
+      case ROUTINE_REACH -> end.accept(WELL);
       case ROUTINE ->
           end.accept(
               unfit.contains(node.name()) ? ProbeCall.Result.failed("a locale is missing") : WELL);

@@ -44,6 +44,8 @@ public record ProbeCall(
     ALLOW_RETURN,
     INSPECT,
     REACH,
+    /** The same without a drill, for the proof. Only a template is asked. */
+    ROUTINE_REACH,
     COUNT,
     /** The script {@code copy} checks that it could restore the latest backup. */
     CHECK,
@@ -62,7 +64,8 @@ public record ProbeCall(
 
     /** As a script is told. */
     public String word() {
-      Step told = asksConsent() ? ALLOW : this == ROUTINE ? SUCCESSOR : this;
+      Step routine = this == ROUTINE ? SUCCESSOR : this == ROUTINE_REACH ? REACH : this;
+      Step told = asksConsent() ? ALLOW : routine;
       return told.name().toLowerCase(Locale.ROOT);
     }
 

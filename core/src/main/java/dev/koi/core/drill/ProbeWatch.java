@@ -49,7 +49,7 @@ public final class ProbeWatch {
   }
 
   /** Probes at once, for the proof. A service that has just begun may fail meanwhile. */
-  public void hurry(Duration interval, Moment now) {
+  public void probeSoon(Duration interval, Moment now) {
     due = now.plus(FIRST_PROBE);
     countsFrom = now.plus(interval.compareTo(LONGEST_START) < 0 ? interval : LONGEST_START);
   }

@@ -73,6 +73,19 @@ public final class ProofSchedule {
     }
   }
 
+  /** Enters the result of a script. */
+  public void note(ProbeCall.Result result, Duration period, Duration now) {
+    if (result.failure() != null) {
+      failed(result.failure(), now);
+    } else if (!result.awaited().isEmpty()) {
+      waits(result.awaited().getFirst(), now);
+    } else if (result.unprobed() != null) {
+      unprovable(result.unprobed(), period, now);
+    } else {
+      passed(period, now);
+    }
+  }
+
   public Evidence evidence(Evidence.Kind kind, @Nullable GroupName group, String subject) {
     return new Evidence(kind, group, subject, epoch, outcome, passed, expires, detail);
   }

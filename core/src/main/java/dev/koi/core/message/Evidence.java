@@ -34,6 +34,8 @@ public record Evidence(
     POOLER,
     /** This standby has passed the checks of a planned move. */
     SUCCESSOR,
+    /** The master has logged in at a standby. */
+    STANDBY,
     GUARDS,
     /** The daemon would start again. */
     START,

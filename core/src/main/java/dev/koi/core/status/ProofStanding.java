@@ -88,6 +88,13 @@ public record ProofStanding(
     return switch (evidence.kind()) {
       case CLIENT -> !agreed.group(group).isHeldBy(peer.id());
       case SUCCESSOR -> !agreed.group(group).isHeldBy(peer.id()) && counts(peer, group, facts);
+      case STANDBY ->
+          agreed.group(group).isHeldBy(peer.id())
+              && facts
+                  .heard()
+                  .named(evidence.subject())
+                  .filter(each -> counts(each, group, facts))
+                  .isPresent();
       case POOLER, GUARDS, START, CHECKS, OTHER -> true;
     };
   }

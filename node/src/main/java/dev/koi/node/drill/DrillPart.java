@@ -221,7 +221,7 @@ final class DrillPart {
       case USE, POOLER -> DrillStep.USE;
       case COUNT -> DrillStep.COUNT;
       case CHECK, VERIFY -> DrillStep.RESTORE;
-      case SUCCESSOR, ROUTINE, MASTER, CANCEL, RESUME ->
+      case SUCCESSOR, ROUTINE, ROUTINE_REACH, MASTER, CANCEL, RESUME ->
           throw new IllegalArgumentException("no step of a drill: " + step);
     };
   }

@@ -91,6 +91,7 @@ final class PlanCheck {
       }
       if (plan.errors.isEmpty() && plan.target.mode() == Target.Mode.ROLL_OUT) {
         AddressReview.run(plan);
+        ClientReview.run(plan);
         new PromiseReview(plan, check.machine).run();
         UnitRelease.warn(plan);
         RunningUnits.find(plan);

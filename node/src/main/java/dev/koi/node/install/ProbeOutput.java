@@ -4,6 +4,7 @@ import dev.koi.config.text.ControlCharacters;
 import dev.koi.core.drill.ProbeCall;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,7 @@ final class ProbeOutput {
   private static final String NEWEST_COMMIT = "KOI_NEWEST_COMMIT ";
   private static final String BUSY = "KOI_BUSY ";
   private static final String UNPROBED = "KOI_UNPROBED ";
+  private static final String QUOTE = "KOI_QUOTE ";
   private static final int MAX_TIME_CHARACTERS = 40;
   private static final int MAX_BUSY = 5;
 
@@ -22,6 +24,7 @@ final class ProbeOutput {
   private @Nullable Long found;
   private @Nullable String newestCommit;
   private @Nullable String unprobed;
+  private @Nullable String quoted;
   private @Nullable String last;
 
   synchronized void add(String raw) {
@@ -35,6 +38,8 @@ final class ProbeOutput {
       newestCommit = line.substring(NEWEST_COMMIT.length(), end);
     } else if (line.startsWith(UNPROBED)) {
       unprobed = line.substring(UNPROBED.length());
+    } else if (line.startsWith(QUOTE)) {
+      quoted = line.substring(QUOTE.length());
     } else if (line.startsWith(BUSY) && busy.size() < MAX_BUSY) {
       busy.add(line.substring(BUSY.length()));
     } else if (!line.isEmpty() && !line.startsWith("KOI_")) {
@@ -53,6 +58,11 @@ final class ProbeOutput {
     return new ProbeCall.Result(
             failure, why == null, written, found, newestCommit, busy.stream().map(secrets).toList())
         .withUnprobed(why);
+  }
+
+  /** What a server has answered, which only those may see who may read the logs. */
+  synchronized Optional<String> quoted() {
+    return Optional.ofNullable(quoted);
   }
 
   synchronized boolean hasText() {

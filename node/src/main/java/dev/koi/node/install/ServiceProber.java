@@ -64,8 +64,8 @@ public final class ServiceProber implements Prober, AutoCloseable {
   private final Consumer<Event> inbox;
   private final Consumer<String> log;
 
-  /** The last line of each service's routine check that has failed, by the service's folder. */
-  private final Map<String, String> logged = new ConcurrentHashMap<>();
+  /** What each script has last quoted of a server. */
+  private final Map<Path, String> logged = new ConcurrentHashMap<>();
 
   /** Also the lock that keeps a late discard away from the next restore. */
   private final UnfinishedRestores unfinished;
@@ -236,8 +236,13 @@ public final class ServiceProber implements Prober, AutoCloseable {
               "KOI_PROBE_PORT", Long.toString(call.number()));
       return script(call, service, Probing.SCRIPT, variables, probing.timeout());
     }
-    boolean connects = step == ProbeCall.Step.USE || (step == ProbeCall.Step.REACH && replicated);
-    Integer port = probing.port();
+    boolean routine = step == ProbeCall.Step.ROUTINE_REACH;
+    if (routine && !isOfTemplate(Path.of(service.folder()), Probing.SCRIPT)) {
+      return NOTHING.withUnprobed("its own probe tries a standby only in a drill");
+    }
+    boolean connects =
+        step == ProbeCall.Step.USE || routine || (step == ProbeCall.Step.REACH && replicated);
+    Integer port = routine ? null : probing.port();
     // Only the script knows what a failover would lose.
     if (port != null && !(step.asksConsent() && has(service, Probing.SCRIPT))) {
       String path = step == ProbeCall.Step.USE ? probing.path() : null;
@@ -271,7 +276,7 @@ public final class ServiceProber implements Prober, AutoCloseable {
           Path.of(service.folder(), ServiceOptions.PREPARE) + " is missing or not executable");
     }
     boolean routine = call.step() == ProbeCall.Step.ROUTINE;
-    if (routine && !isOfTemplate(Path.of(service.folder()))) {
+    if (routine && !isOfTemplate(Path.of(service.folder()), ServiceOptions.PREPARE)) {
       return NOTHING.withUnprobed("its own script prepare runs only before a planned move");
     }
     Map<String, String> variables =
@@ -290,18 +295,16 @@ public final class ServiceProber implements Prober, AutoCloseable {
         call, service, ServiceOptions.PREPARE, variables, service.options().prepareTimeout());
   }
 
-  private static boolean isOfTemplate(Path folder) throws IOException {
+  private static boolean isOfTemplate(Path folder, String script) throws IOException {
     TemplateStamp stamp = TemplateStamp.read(folder).orElse(null);
-    return stamp != null && stamp.matches(folder, ServiceOptions.PREPARE);
+    return stamp != null && stamp.matches(folder, script);
   }
 
-  /** Everyone reads the proofs, so what a server has said goes only to the log. */
-  private String published(ProbeCall.Service service, String line, ProbeProcess.Failure ending) {
-    if (!line.equals(logged.put(service.folder(), line))) {
-      log.accept("The routine check of " + service.name() + " has not passed: " + line);
+  /** Everyone reads a failure's last line, so what a server has said goes only to the log. */
+  private void logOnce(ProbeCall.Service service, String script, String quoted) {
+    if (!quoted.equals(logged.put(Path.of(service.folder(), script), quoted))) {
+      log.accept("The script %s of %s was told: %s".formatted(script, service.name(), quoted));
     }
-    String words = "its script prepare " + ending.words();
-    return ending.code() == null ? words : words + ": " + line.split("[.:] |\\.$", 2)[0];
   }
 
   private ProbeCall.Result restore(ProbeCall call, ProbeCall.Service service) throws IOException {
@@ -392,13 +395,11 @@ public final class ServiceProber implements Prober, AutoCloseable {
       return result;
     }
     String line = Objects.requireNonNull(result.failure());
-    String why = call.step() == ProbeCall.Step.ROUTINE ? published(service, line, ending) : line;
+    output.quoted().map(runner.secrets(folder)).ifPresent(text -> logOnce(service, script, text));
     if (call.step().prepares() && Objects.equals(ending.code(), NOT_READY)) {
-      return ProbeCall.Result.waiting(why);
+      return ProbeCall.Result.waiting(line);
     }
-    return call.step() == ProbeCall.Step.ROUTINE
-        ? ProbeCall.Result.failed(why)
-        : result.withUnchecked(ending.code() != null && COULD_NOT_RUN.contains(ending.code()));
+    return result.withUnchecked(ending.code() != null && COULD_NOT_RUN.contains(ending.code()));
   }
 
   @Override

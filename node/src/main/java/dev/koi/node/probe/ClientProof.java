@@ -11,7 +11,7 @@ final class ClientProof {
   private ClientProof() {}
 
   /**
-   * A failure of the service has a problem of its own, which quotes it to those who may read that.
+   * A failure of the service has a problem of its own, which gives the cause.
    *
    * @param watch has seen the result
    */

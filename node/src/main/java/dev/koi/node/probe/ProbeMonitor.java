@@ -208,7 +208,7 @@ public final class ProbeMonitor implements Component {
     if (cluster.agreed().level() >= FeatureLevel.PROOFS && (one.proof == null || changed)) {
       one.proof = new ProofSchedule(state.epoch(), Duration.ZERO);
       one.addresses = addresses;
-      one.watch.hurry(one.interval, now);
+      one.watch.probeSoon(one.interval, now);
     }
     one.leftOut =
         probes.usable(group).stream()

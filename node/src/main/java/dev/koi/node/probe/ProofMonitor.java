@@ -37,7 +37,7 @@ public final class ProofMonitor implements Component {
   private static final Duration GUARDS_PERIOD = Duration.ofSeconds(15);
   private static final Duration FILES_PERIOD = Duration.ofSeconds(30);
 
-  /** The check of a database starts its driver, which takes a third of a second of a processor. */
+  /** The check of a database starts its driver, which takes a tenth of a second of a processor. */
   private static final Duration SUCCESSOR_PERIOD = Duration.ofMinutes(2);
 
   /** A new master and its standbys have more urgent work. */
@@ -57,6 +57,7 @@ public final class ProofMonitor implements Component {
   private final ClusterView cluster;
   private final GroupProbes probes;
   private final ProbeMonitor clients;
+  private final StandbyProbes standbys;
   private final HealthMonitor health;
   private final Jobs jobs;
   private final Ports ports;
@@ -81,6 +82,7 @@ public final class ProofMonitor implements Component {
     // They are counted, so that these checks draw no random numbers beside the elections.
     tickets = cluster.self().incarnation().hashCode();
     tickets <<= Integer.SIZE;
+    standbys = new StandbyProbes(cluster, probes, () -> ++tickets);
   }
 
   /** The watch of the daemon's files and limits has ended a round. */
@@ -109,7 +111,10 @@ public final class ProofMonitor implements Component {
     gone.values().forEach(this::cancel);
     ofGroups.keySet().removeAll(gone.keySet());
 
+    standbys.step(clients::isServed, now);
+
     List<Evidence> all = new ArrayList<>(clients.evidence());
+    all.addAll(standbys.evidence());
     ofNode.forEach((kind, check) -> all.add(check.schedule.evidence(kind, null, "")));
     ofGroups.forEach((group, check) -> all.add(check.schedule.evidence(Kind.SUCCESSOR, group, "")));
     health.evidence(all);
@@ -179,16 +184,7 @@ public final class ProofMonitor implements Component {
 
   private void ended(Check check, ProbeCall.Result result, Moment at) {
     check.ticket = null;
-    Duration now = cluster.self().uptime(at);
-    if (result.failure() != null) {
-      check.schedule.failed(result.failure(), now);
-    } else if (!result.awaited().isEmpty()) {
-      check.schedule.waits(result.awaited().getFirst(), now);
-    } else if (result.unprobed() != null) {
-      check.schedule.unprovable(result.unprobed(), SUCCESSOR_PERIOD, now);
-    } else {
-      check.schedule.passed(SUCCESSOR_PERIOD, now);
-    }
+    check.schedule.note(result, SUCCESSOR_PERIOD, cluster.self().uptime(at));
   }
 
   private void cancel(@Nullable Check check) {

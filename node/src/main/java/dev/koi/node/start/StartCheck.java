@@ -46,7 +46,8 @@ final class StartCheck implements SelfCheck, AutoCloseable {
           found(
               "its configuration or its key is missing or has an error",
               String.join("; ", mistakes.lines()));
-      case Reread.Fresh fresh -> ofState(Path.of(fresh.configuration().node().stateDir()));
+      case Reread.Fresh fresh ->
+          ofState(Path.of(fresh.configuration().node().stateDir())).or(StartCheck::ofUnit);
     };
   }
 
@@ -64,6 +65,14 @@ final class StartCheck implements SelfCheck, AutoCloseable {
     }
     logged = "";
     return Optional.empty();
+  }
+
+  private static Optional<String> ofUnit() {
+    try {
+      return OwnUnit.obstacle();
+    } catch (IOException e) {
+      return Optional.of("its unit cannot be checked: " + Words.of(e));
+    }
   }
 
   /** An error may quote a file, so only the log gets it. */

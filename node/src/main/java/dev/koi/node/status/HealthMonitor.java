@@ -97,7 +97,7 @@ public final class HealthMonitor {
   /** A master reports these only so that they count as missing when it has lost the group. */
   private boolean isPlaceholder(Evidence each) {
     return each.group() != null
-        && each.kind() != Evidence.Kind.POOLER
+        && (each.kind() == Evidence.Kind.CLIENT || each.kind() == Evidence.Kind.SUCCESSOR)
         && cluster.agreed().group(each.group()).isHeldBy(cluster.self().id());
   }
 

@@ -94,6 +94,8 @@ final class ProofViews {
       next = "wait a few seconds";
     } else if (evidence.kind() == Evidence.Kind.START) {
       next = "see the log there, and correct that before koinode or the machine restarts";
+    } else if (evidence.kind() == Evidence.Kind.STANDBY) {
+      next = "check the firewall and the server on " + evidence.subject();
     } else {
       next = "see the log there; koi repeats the check by itself";
     }
@@ -107,6 +109,7 @@ final class ProofViews {
       case CLIENT -> ("the master of " + group + " serves a new client " + subject).strip();
       case POOLER -> "the pooler of " + group + " on " + subject + " serves a new client";
       case SUCCESSOR -> "it could take over " + group;
+      case STANDBY -> "the standby " + subject + " of " + group + " accepts a new client";
       case GUARDS -> "its guards can arm, and start a program";
       case START -> "its koinode would start again";
       case CHECKS -> "its periodic checks run in time";

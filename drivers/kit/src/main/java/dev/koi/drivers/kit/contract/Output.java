@@ -24,6 +24,11 @@ public interface Output {
     line("KOI_REPAIRED " + text.replace('\n', ' '));
   }
 
+  /** What a server has said to a probe or to {@code prepare}. It goes only to the daemon's log. */
+  default void quote(String text) {
+    line("KOI_QUOTE " + text.replace('\n', ' '));
+  }
+
   /** Names work that a change of master would interrupt. */
   default void busy(List<String> work) {
     work.stream().limit(5).forEach(text -> line("KOI_BUSY " + text.replace('\n', ' ')));

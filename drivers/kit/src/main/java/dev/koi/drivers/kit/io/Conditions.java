@@ -18,6 +18,9 @@ import java.util.stream.Stream;
  * @param timers holds the files, and is not on that disk unless the daemon is of an earlier release
  */
 public record Conditions(Path folder, Path timers) {
+  /** Also the name of its timer, which the dot keeps apart from those of the drivers' checks. */
+  private static final String DISK_PROBE = "disk.probe";
+
   private static final Duration PROBE_PERIOD = Duration.ofSeconds(5);
   private static final DeferredWrites TIMERS = new DeferredWrites(Disk::tryWrite);
 
@@ -30,8 +33,8 @@ public record Conditions(Path folder, Path timers) {
 
   /** Writes to the data disk now and then. Reports a write that waits, and fails if that lasts. */
   public void checkDisk(Output out) {
-    if (isDue("probe", PROBE_PERIOD)) {
-      DeferredWrites.FILES.write(folder.resolve("disk.probe"), Time.uptime() + "\n");
+    if (isDue(DISK_PROBE, PROBE_PERIOD)) {
+      DeferredWrites.FILES.write(folder.resolve(DISK_PROBE), Time.uptime() + "\n");
     }
     DiskStall.judge(folder.toString(), DeferredWrites.FILES.longestWait()).ifPresent(out::finding);
   }

@@ -7,10 +7,13 @@ import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.mariadb.facts.ServerOptions;
 import dev.koi.drivers.mariadb.io.Configuration;
+import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.Marker;
 import dev.koi.drivers.mariadb.io.Repository;
+import dev.koi.drivers.mariadb.io.Server;
 import dev.koi.drivers.mariadb.plan.SettingsRules;
+import dev.koi.drivers.mariadb.plan.TlsRules;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -82,6 +85,33 @@ public record Check(Instance db) {
       if (db.call().has(variable) && !Disk.read(file).contains("-----BEGIN ")) {
         refuse(variable.toLowerCase(Locale.ROOT) + ": " + file + " is missing, or is no PEM file.");
       }
+    }
+    if (db.call().has("KOI_CHANGED")
+        && db.call().changes("TLS_MODE")
+        && !db.call().catchesUp()
+        && TlsRules.isRequired(db.call())
+        && new Server(db).isReady()) {
+      warnOfPlainClients();
+    }
+  }
+
+  /** Without the performance schema, the server does not say which sessions use TLS. */
+  private void warnOfPlainClients() {
+    try (Connection session = new Server(db).connect()) {
+      session
+          .query(
+              "SELECT CONCAT(user, ' from ', REGEXP_REPLACE(host, ':[0-9]+$', '')) AS client"
+                  + " FROM information_schema.processlist"
+                  + " WHERE host LIKE '%:%' AND user NOT LIKE 'koi\\_%' ORDER BY 1 LIMIT 1")
+          .forEach(
+              row ->
+                  db.out()
+                      .line(
+                          "KOI_CAUTION would reject its connected clients unless they use TLS,"
+                              + " such as the user "
+                              + row.text("client")));
+    } catch (Failure e) {
+      db.out().line("The connected clients were not listed: " + e.text());
     }
   }
 

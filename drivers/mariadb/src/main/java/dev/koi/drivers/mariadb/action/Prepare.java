@@ -39,7 +39,8 @@ public record Prepare(Instance db) {
       }
       Link link = found.get();
       if (!link.isApplying()) {
-        return Readiness.notYet(link.trouble());
+        db.out().quote(link.trouble());
+        return Readiness.notYet(isRoutine() ? "it does not apply its relay log" : link.trouble());
       }
       requireUsable(session);
       GtidState target = checkAgainstMaster(link, session);
@@ -52,6 +53,8 @@ public record Prepare(Instance db) {
       return ScheduledEvents.awaitsRecord(session)
           ? Readiness.notYet("the master has not yet recorded the state of a changed event")
           : replay;
+    } catch (Failure e) {
+      throw isRoutine() ? Connection.withoutQuote(e, db.out()) : e;
     }
   }
 
@@ -87,7 +90,7 @@ public record Prepare(Instance db) {
       isNewer = Server.version(master).isOlderThan(Server.version(session));
       committed = Server.applied(master);
     } catch (Failure e) {
-      db.out().line(e.text());
+      db.out().quote(e.text());
       return GtidState.parse(session.row("SHOW SLAVE STATUS").text("Gtid_IO_Pos"));
     }
     requireLoginPlugins(session, plugins);

@@ -19,7 +19,15 @@ public record Probe(Instance db) {
   private static final List<Integer> UNKNOWN_ACCOUNT = List.of(1045, 1130, 1698);
 
   public void run() {
-    switch (db.call().require("KOI_PROBE")) {
+    try {
+      perform(db.call().require("KOI_PROBE"));
+    } catch (Failure e) {
+      throw Connection.withoutQuote(e, db.out());
+    }
+  }
+
+  private void perform(String step) {
+    switch (step) {
       case "setup" -> setUp();
       case "allow" -> allow();
       case "reach" -> reach();

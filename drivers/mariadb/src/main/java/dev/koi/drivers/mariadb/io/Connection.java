@@ -3,6 +3,7 @@ package dev.koi.drivers.mariadb.io;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.koi.drivers.kit.contract.Failure;
+import dev.koi.drivers.kit.contract.Output;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.mariadb.facts.Row;
 import dev.koi.drivers.mariadb.facts.Session;
@@ -226,6 +227,17 @@ public final class Connection implements AutoCloseable {
   /** The server's error number; 0 if the failure is not the server's answer. */
   public static int codeOf(Failure failure) {
     return failure.getCause() instanceof Refusal refusal ? refusal.code : 0;
+  }
+
+  /** For a failure that everyone may read: the server's own words go only to the log. */
+  public static Failure withoutQuote(Failure failure, Output out) {
+    if (codeOf(failure) == 0) {
+      return failure;
+    }
+    out.quote(failure.text());
+    return new Failure(
+        "MariaDB answers with the error " + codeOf(failure) + "; koinode's log has its text",
+        failure);
   }
 
   public boolean isEncrypted() {

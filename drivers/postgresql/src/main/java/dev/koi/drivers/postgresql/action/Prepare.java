@@ -9,6 +9,7 @@ import dev.koi.drivers.postgresql.facts.ServerFacts;
 import dev.koi.drivers.postgresql.io.Configuration;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.MasterView;
+import dev.koi.drivers.postgresql.io.PromotionNeeds;
 import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Server;
 import dev.koi.drivers.postgresql.plan.Pooler;
@@ -36,6 +37,7 @@ public record Prepare(Instance pg) {
       return Readiness.notYet(
           "its replay is paused; `SELECT pg_wal_replay_resume()` there resumes it");
     }
+    new PromotionNeeds(pg).require(ask("SHOW recovery_end_command"));
     if (pg.call().has("KOI_ROUTINE")) {
       // The checklist repeats the checks of the machine and the poolers, and koi judges the lag.
       return Readiness.READY;

@@ -17,6 +17,14 @@ public record ConnectedClients(Instance pg) {
     return ask(HostRules.rows(rules));
   }
 
+  /** False also while there are only PostgreSQL's own. */
+  public boolean areAllDatabasesClosed() {
+    String query =
+        "SELECT bool_and(NOT datallowconn OR datconnlimit = 0) FROM pg_database"
+            + " WHERE NOT datistemplate AND datname <> 'postgres'";
+    return Psql.answer(new Server(pg).sql().within(10).run(query)).equals("t");
+  }
+
   private Optional<String> ask(String planned) {
     var clients =
         Text.lines(

@@ -51,7 +51,7 @@ public record HealthRules(Invocation call, ServerFacts server) {
           Finding.critical(
               "POSTGRESQL_READ_ONLY",
               "PostgreSQL " + refusal + ": default_transaction_read_only is on",
-              "set it to off and reload"));
+              "set it to off and reload, and reset it with ALTER ROLE ALL if that has set it"));
     } else if (!server.readOnly().isEmpty()) {
       findings.add(
           Finding.notice(

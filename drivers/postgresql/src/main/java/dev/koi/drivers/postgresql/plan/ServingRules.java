@@ -73,8 +73,9 @@ public record ServingRules(Invocation call, Serving master, Serving own, List<Ne
                         REFUSES_CLIENTS,
                         "pg_hba.conf on %s would not admit %s, as that of the master %s does"
                             .formatted(call.node(), client, call.master()),
-                        "move the master's rules into the service's file pg_hba.conf, or copy them"
-                            + " to that node and run `koi reload "
+                        "first check that clients can log in at the master; if so, move its rules"
+                            + " into the service's file pg_hba.conf, or copy them to that node and"
+                            + " run `koi reload "
                             + call.service()
                             + "`")
                     .fromLevel(6, call));

@@ -134,6 +134,14 @@ public final class Requirements {
   }
 
   private static void reportLockedOut(Instance pg) {
+    if (new ConnectedClients(pg).areAllDatabasesClosed()) {
+      pg.out()
+          .finding(
+              Finding.problem(
+                  "POSTGRESQL_CLIENTS_LOCKED_OUT",
+                  "None of your databases accepts a login",
+                  "undo ALLOW_CONNECTIONS false or CONNECTION LIMIT 0 with ALTER DATABASE"));
+    }
     new ConnectedClients(pg)
         .lockedOut()
         .map(

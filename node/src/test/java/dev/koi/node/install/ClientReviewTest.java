@@ -1,0 +1,28 @@
+package dev.koi.node.install;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.koi.services.definition.LostClients.Connection;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+class ClientReviewTest {
+
+  @Test
+  void theKernelsTablesGiveBothEndsOfAConnectionAndNoListener() throws IOException {
+    InetAddress server = InetAddress.ofLiteral("127.0.0.2");
+    try (var listener = new ServerSocket(0, 1, server);
+        var _ = new Socket(server, listener.getLocalPort(), InetAddress.ofLiteral("127.0.0.3"), 0);
+        var _ = listener.accept()) {
+      List<Connection> found = ClientReview.connections();
+      assertThat(found)
+          .filteredOn(each -> each.port() == listener.getLocalPort())
+          .filteredOn(each -> each.address().equals("127.0.0.2"))
+          .containsOnly(new Connection("127.0.0.3", "127.0.0.2", listener.getLocalPort()));
+    }
+  }
+}
