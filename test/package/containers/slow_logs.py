@@ -8,6 +8,9 @@ from engine_case import EngineCase
 from harness.engine_site import REGISTRY, write
 
 UNIT = "[Service]\nType=notify\nExecStart=/bin/sh /root/shop\n"
+# A busy machine may need seconds for the first line.
+FOLLOW = """{ koi logs shop -f -n 1 >followed & }
+timeout 60 sh -c 'until [ -s followed ]; do sleep 0.1; done' && sleep 4; kill $!; cat followed"""
 
 
 class LogsTest(EngineCase):
@@ -20,7 +23,7 @@ class LogsTest(EngineCase):
         self.assertIn(r"no \u001b[1mcart", said)
         self.assertIn("1mcart", self.a.run(re.findall(r"`(koi logs .*?)`", said)[-1]))
         self.assertIn("shop promote: ", self.a.run("koi logs shop"))
-        self.assertEqual(1, self.a.attempt("timeout 5 koi logs shop -f -n 1").stdout.count("\n"))
+        self.assertEqual(1, self.a.run(FOLLOW).count("\n"))
         self.a.run("chmod o+x /run/koi; chmod o+rw /run/koi/koi.sock")
         self.assertIn("can hold secrets", self.a.attempt("runuser -u nobody koi logs shop").stdout)
         self.assertIn("no such service", self.a.attempt("koi logs shoop").stdout)

@@ -129,7 +129,7 @@ class WebTest(ManualCase):
         page.until("## Deploy a new version")
         eventually(lambda: self.where(active) in (["a"], ["c"]), "the unit runs on another node")
         eventually(lambda: "service-failed" in a.run("koi failovers"), "the cause is recorded")
-        self.deploy_a_broken_version_and_take_it_back(page.rest.partition("Watch it")[0])
+        self.deploy_a_broken_version_and_take_it_back(page.rest[: page.rest.index("The move succeeds")])
         page.until("Delete the group")
         self.assertEqual(["a", "b", "c"], self.where("systemctl try-restart worker.service"))
         self.assertEqual(["b"], self.where("pgrep -f '^/bin/sleep 9000d'"))

@@ -23,7 +23,7 @@ class RepositoryHostTest(PostgresqlCase):
         copy("repository.pem", d, a)
         self.power_off("d")  # its server must return after a reboot
         self.power_on("d")
-        secret = re.findall(r"add `(secret .*?)`", page.rest)[0]
+        secret = re.findall(r"also `(secret .*?)`", page.rest)[0]
         service = re.findall(r"(?ms)^(service postgresql .*?)^}\n", page.rest)[0]
         address = "service vip { template vip  address 192.0.2.10/24 }"
         a.run(f"koi status --wait 90s; cat >cluster.conf <<'END'\n{service}{secret}\n}}\n{address}\nEND")
