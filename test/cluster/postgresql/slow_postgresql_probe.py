@@ -96,6 +96,14 @@ class ProbeTest(BusyCase):
         self.a.sql("CREATE DATABASE shop CONNECTION LIMIT 0")
         self.a.await_checked(self.a, "POSTGRESQL_CLIENTS_LOCKED_OUT.*None of your databases")
 
+    def test_status_says_when_the_ldap_server_of_a_rule_does_not_answer(self) -> None:
+        self.form()
+        self.a.variables["KOI_FEATURE_LEVEL"] = "7"
+        rules = self.a.data / "pg_hba.conf"
+        rule = 'host all app all ldap ldapurl="ldap://127.0.0.1:1/dc=example?uid?sub" ldapbindpasswd=secret\n'
+        rules.write_text(rules.read_text() + rule)
+        self.a.await_checked(self.a, "POSTGRESQL_CLIENTS_LOCKED_OUT.*LDAP server 127.0.0.1, which does not")
+
     def test_status_names_unlogged_rows_unless_their_loss_is_accepted(self) -> None:
         self.form_with("")
         self.a.sql("CREATE UNLOGGED TABLE cache AS SELECT 1; CREATE UNLOGGED TABLE empty (n int)")

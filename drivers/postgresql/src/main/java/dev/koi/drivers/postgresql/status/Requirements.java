@@ -1,6 +1,5 @@
 package dev.koi.drivers.postgresql.status;
 
-import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.contract.Output;
 import dev.koi.drivers.kit.io.Checklist;
 import dev.koi.drivers.kit.io.Checklist.Item;
@@ -67,7 +66,11 @@ public final class Requirements {
                 new ProbeCheck(at.apply(out)).run();
               }));
       if (pg.call().featureLevel() >= 7) {
-        items.add(new Item("clients", "its clients", out -> reportLockedOut(at.apply(out))));
+        items.add(
+            new Item(
+                "clients",
+                "its clients",
+                out -> new ConnectedClients(at.apply(out)).lockedOut().forEach(out::finding)));
       }
       if (!pg.call().flag("DISCARD_UNLOGGED")) {
         items.add(
@@ -131,26 +134,5 @@ public final class Requirements {
     }
     String situation = server + pg.call().master() + " " + pg.call().featureLevel();
     checklist.report(pg.call(), pg.out(), pg.conditions(), situation, items);
-  }
-
-  private static void reportLockedOut(Instance pg) {
-    if (new ConnectedClients(pg).areAllDatabasesClosed()) {
-      pg.out()
-          .finding(
-              Finding.problem(
-                  "POSTGRESQL_CLIENTS_LOCKED_OUT",
-                  "None of your databases accepts a login",
-                  "undo ALLOW_CONNECTIONS false or CONNECTION LIMIT 0 with ALTER DATABASE"));
-    }
-    new ConnectedClients(pg)
-        .lockedOut()
-        .map(
-            clients ->
-                Finding.problem(
-                    "POSTGRESQL_CLIENTS_LOCKED_OUT",
-                    "pg_hba.conf on %s rejects a client that is still connected: %s"
-                        .formatted(pg.call().node(), clients),
-                    "correct `clients`, `tls` or the rules; if that is meant, end its sessions"))
-        .ifPresent(pg.out()::finding);
   }
 }

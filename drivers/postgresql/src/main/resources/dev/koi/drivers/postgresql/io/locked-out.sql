@@ -17,6 +17,6 @@ clients AS (
     WHERE backend_type = 'client backend' AND client_addr IS NOT NULL AND datname IS NOT NULL
       AND usename NOT LIKE 'koi\_%'),
 \ir refusals.sql
-SELECT format('%I to the database %I from %s%s', role, database, host(address),
+SELECT format('rejected %I to the database %I from %s%s', role, database, host(address),
     CASE WHEN ssl THEN '' ELSE ' without TLS' END)
   FROM rejected ORDER BY role, database, address;
