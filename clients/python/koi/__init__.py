@@ -5,6 +5,7 @@ from .errors import KoiError, Refused, Unreachable
 from .views import (
     Definition,
     Event,
+    Evidence,
     Group,
     Node,
     NodeBehind,
@@ -21,6 +22,7 @@ __all__ = [
     "Client",
     "Definition",
     "Event",
+    "Evidence",
     "Group",
     "KoiError",
     "Node",

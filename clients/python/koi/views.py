@@ -40,6 +40,15 @@ class Node(TypedDict):
     services: list[Service]
 
 
+class Evidence(TypedDict):
+    kind: str
+    node: str | None
+    group: str | None
+    state: str
+    claim: str
+    why: str | None
+
+
 class Status(TypedDict):
     verdict: str
     observer: str
@@ -48,6 +57,7 @@ class Status(TypedDict):
     problems: list[Problem]
     groups: list[Group]
     nodes: list[Node]
+    evidence: list[Evidence]  # missing from a daemon up to 0.5.0
 
 
 class Event(TypedDict):

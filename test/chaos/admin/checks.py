@@ -34,10 +34,11 @@ class Write:
 
 @dataclass(frozen=True)
 class Sample:
-    """The verdict that one node gave."""
+    """The verdict that one node gave. `awaits`: its only cause is a proof that has not been tried yet."""
 
     time: float
     verdict: str
+    awaits: bool = False
 
 
 @dataclass(frozen=True)
@@ -127,8 +128,12 @@ def seconds_ok(samples: Sequence[Sample], since: float) -> float:
 
 
 def seconds_not_ok(samples: Sequence[Sample], since: float) -> float:
-    """The same for all other answers."""
-    last = list(itertools.takewhile(lambda s: s.verdict != "OK" and s.time >= since, reversed(samples)))
+    """The same for the answers that have found a fault."""
+
+    def finds_fault(sample: Sample) -> bool:
+        return sample.verdict != "OK" and not sample.awaits and sample.time >= since
+
+    last = list(itertools.takewhile(finds_fault, reversed(samples)))
     return last[0].time - last[-1].time if last else 0.0
 
 

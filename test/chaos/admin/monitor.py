@@ -30,11 +30,18 @@ class StatusMonitor(threading.Thread):
             except KoiError:
                 status = None
             self.latest = status
-            self.samples.append(Sample(time.monotonic(), status["verdict"] if status else "no answer"))
+            verdict = status["verdict"] if status else "no answer"
+            self.samples.append(Sample(time.monotonic(), verdict, bool(status and awaits_proofs(status))))
 
     def stop(self) -> None:
         self._stopping.set()
         self.join()
+
+
+def awaits_proofs(status: Status) -> bool:
+    codes = {each["code"] for each in status["problems"] if not each["notice"]}
+    states = {each["state"] for each in status.get("evidence", [])}
+    return codes == {"PROOF_MISSING"} and not states & {"failed", "old"}
 
 
 def master_of(status: Status | None, group: str = "default") -> str | None:

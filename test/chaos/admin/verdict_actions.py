@@ -7,7 +7,7 @@ from harness.debian import run as on_host
 
 from .checks import LOGIN_SECONDS, Violation
 from .deck import Action
-from .machines import Machine
+from .machines import VIP, Machine
 from .run import Run
 
 
@@ -16,9 +16,9 @@ def nft(machine: Machine, commands: str) -> None:
 
 
 @contextlib.contextmanager
-def firewall(run: Run, machines: Sequence[Machine]) -> Iterator[None]:
-    """No other machine can open a connection to the database."""
-    rule = f"iifname != lo tcp dport {run.database.port} tcp flags & (syn | ack) == syn drop"
+def firewall(run: Run, machines: Sequence[Machine], match: str = "iifname != lo") -> Iterator[None]:
+    """Drops those new connections to the database that match."""
+    rule = f"{match} tcp dport {run.database.port} tcp flags & (syn | ack) == syn drop"
     for machine in machines:
         nft(machine, f"table inet admin {{ chain input {{ type filter hook input priority 0; {rule}; }}; }}")
     yield
@@ -35,6 +35,19 @@ def firewall_on_master(run: Run) -> None:
 def firewall_on_standbys(run: Run) -> None:
     """Those of the standbys do."""
     with firewall(run, run.standbys):
+        run.watch()
+
+
+def master_admits_only_nodes(run: Run) -> None:
+    """The master's firewall does so for all but the nodes, whose probes go on passing."""
+    nodes = ", ".join(each.address for each in run.site.machines)
+    with firewall(run, [run.master], f"iifname != lo ip saddr != {{ {nodes} }}"):
+        run.watch()
+
+
+def standbys_close_the_address(run: Run) -> None:
+    """The standbys' firewalls do so for the virtual IP, which they do not have yet."""
+    with firewall(run, run.standbys, f"ip daddr {VIP}"):
         run.watch()
 
 
@@ -59,6 +72,5 @@ def broken_unit(run: Run) -> None:
     machine.run(f"rm {drop_in} && systemctl daemon-reload")
 
 
-ACTIONS = [
-    Action(perform) for perform in (firewall_on_master, firewall_on_standbys, drained_standbys, broken_unit)
-]
+FIREWALLS = (firewall_on_master, firewall_on_standbys, master_admits_only_nodes, standbys_close_the_address)
+ACTIONS = [Action(perform) for perform in (*FIREWALLS, drained_standbys, broken_unit)]

@@ -91,6 +91,10 @@ class FalseOkTest(unittest.TestCase):
         self.assertEqual(4, checks.seconds_not_ok(samples(range(97, 102)), since=90))
         self.assertEqual(0, checks.seconds_not_ok(samples(range(91, 101)), since=90))
 
+    def test_a_proof_that_is_only_awaited_has_found_nothing(self):
+        awaited = [checks.Sample(time, "DEGRADED", awaits=time < 8) for time in range(10)]
+        self.assertEqual(1, checks.seconds_not_ok(awaited, since=0))
+
 
 class LoginsTest(unittest.TestCase):
     OUTAGE = writes(range(20, 90))

@@ -161,10 +161,9 @@ class GuestTroubleTest(unittest.TestCase):
         self.before = self.processes()
 
     def await_health(self):
-        """Its only problem is then that it has no standby."""
         for _ in range(20):
             problems = json.loads(self.vm.attempt("koi status -o json -t 2m 2>/dev/null")[1])["problems"]
-            codes = {each["code"] for each in problems if not each["notice"]} - {"WRITES_UNPROTECTED"}
+            codes = {each["code"] for each in problems if not each["notice"]}
             if not codes:
                 break
             self.vm.run("sleep 10")

@@ -5,6 +5,7 @@ import dev.koi.core.message.Evidence.Outcome;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** When a check is repeated, and what its results prove. Times are the node's uptime. */
@@ -87,6 +88,6 @@ public final class ProofSchedule {
   }
 
   public Evidence evidence(Evidence.Kind kind, @Nullable GroupName group, String subject) {
-    return new Evidence(kind, group, subject, epoch, outcome, passed, expires, detail);
+    return new Evidence(kind, group, subject, epoch, outcome, passed, expires, detail, List.of());
   }
 }

@@ -3,6 +3,7 @@ package dev.koi.core.message;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import java.time.Duration;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param passed when the check last passed; null if it has not
  * @param expires when that pass becomes too old
  * @param detail why it has not passed, in words that everyone may read; may be empty
+ * @param clients those for which a firewall was tried
  */
 public record Evidence(
     Kind kind,
@@ -24,7 +26,8 @@ public record Evidence(
     Outcome outcome,
     @Nullable Duration passed,
     Duration expires,
-    String detail) {
+    String detail,
+    List<ClientPath> clients) {
 
   /** What is proven. */
   public enum Kind {
@@ -36,6 +39,8 @@ public record Evidence(
     SUCCESSOR,
     /** The master has logged in at a standby. */
     STANDBY,
+    /** This node's firewall admits the master's recent clients. */
+    FIREWALL,
     GUARDS,
     /** The daemon would start again. */
     START,
@@ -53,13 +58,21 @@ public record Evidence(
     PASSED
   }
 
+  public Evidence {
+    clients = List.copyOf(clients);
+  }
+
   public Evidence withDetail(String other) {
-    return new Evidence(kind, group, subject, epoch, outcome, passed, expires, other);
+    return new Evidence(kind, group, subject, epoch, outcome, passed, expires, other, clients);
+  }
+
+  public Evidence withClients(List<ClientPath> others) {
+    return new Evidence(kind, group, subject, epoch, outcome, passed, expires, detail, others);
   }
 
   /** For what koi has no means to check. */
   public static Evidence unprovable(Kind kind, GroupName group, String subject, String why) {
     return new Evidence(
-        kind, group, subject, Epoch.NONE, Outcome.UNPROVABLE, null, Duration.ZERO, why);
+        kind, group, subject, Epoch.NONE, Outcome.UNPROVABLE, null, Duration.ZERO, why, List.of());
   }
 }

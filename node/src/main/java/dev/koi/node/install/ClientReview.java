@@ -2,7 +2,7 @@ package dev.koi.node.install;
 
 import dev.koi.config.Configuration;
 import dev.koi.config.PeersFile;
-import dev.koi.core.guard.Leftover;
+import dev.koi.core.message.ClientPath;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.services.definition.ClientAccess;
 import dev.koi.services.definition.LostClients;
@@ -10,11 +10,6 @@ import dev.koi.services.definition.RenderedService;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -23,10 +18,6 @@ import java.util.stream.Stream;
 
 /** Compares the addresses and ports of a plan with this node's TCP connections. It blocks. */
 final class ClientReview {
-
-  private static final List<Path> TABLES =
-      List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
-  private static final String ESTABLISHED = "01";
 
   private ClientReview() {}
 
@@ -39,7 +30,7 @@ final class ClientReview {
         provided.addAll(ClientAccess.of(wanted.conf().options()).provided());
       }
     }
-    List<LostClients.Connection> clients = clients(plan.node);
+    List<ClientPath> clients = clients(plan.node);
     for (ServicePlan service : plan.services) {
       InstalledService installed = service.installed();
       RenderedService wanted = service.wanted();
@@ -52,51 +43,22 @@ final class ClientReview {
   }
 
   /** Standbys, poolers and probes follow a change, so the nodes' connections do not count. */
-  private static List<LostClients.Connection> clients(LocalNode node) throws IOException {
+  private static List<ClientPath> clients(LocalNode node) throws IOException {
     Configuration configuration = PeersFile.applied(node.running().configuration(), node.files());
     Set<String> nodes =
         configuration.cluster().transport().stream()
             .flatMap(endpoint -> resolved(endpoint.host()))
             .collect(Collectors.toSet());
-    return connections().stream()
+    return TcpConnections.established().stream()
         .filter(each -> !nodes.contains(each.client()) && !each.client().equals(each.address()))
         .toList();
   }
 
   private static Stream<String> resolved(String host) {
     try {
-      return Stream.of(InetAddress.getAllByName(host)).map(ClientReview::key);
+      return Stream.of(InetAddress.getAllByName(host)).map(TcpConnections::key);
     } catch (UnknownHostException _) {
       return Stream.empty(); // The daemon reports a name that it cannot resolve.
     }
-  }
-
-  private static String key(InetAddress address) {
-    return Leftover.named(address.getHostAddress().replaceFirst("%.*", "")).key();
-  }
-
-  /** A line of the tables has a number, this end, the other end and the state. */
-  static List<LostClients.Connection> connections() throws IOException {
-    List<LostClients.Connection> all = new ArrayList<>();
-    for (Path table : TABLES) {
-      for (String line : Files.exists(table) ? Files.readAllLines(table) : List.<String>of()) {
-        String[] fields = line.strip().split("[\\s:]+", 7);
-        if (fields.length == 7 && fields[5].equals(ESTABLISHED)) {
-          all.add(
-              new LostClients.Connection(
-                  address(fields[3]), address(fields[1]), Integer.parseInt(fields[2], 16)));
-        }
-      }
-    }
-    return all;
-  }
-
-  /** The kernel prints each four bytes as a number in the machine's own order. */
-  private static String address(String hex) throws UnknownHostException {
-    ByteBuffer bytes = ByteBuffer.allocate(hex.length() / 2).order(ByteOrder.nativeOrder());
-    for (int at = 0; at < hex.length(); at += 8) {
-      bytes.putInt(Integer.parseUnsignedInt(hex, at, at + 8, 16));
-    }
-    return key(InetAddress.getByAddress(bytes.array()));
   }
 }

@@ -303,7 +303,9 @@ public final class ServiceProber implements Prober, AutoCloseable {
   /** Everyone reads a failure's last line, so what a server has said goes only to the log. */
   private void logOnce(ProbeCall.Service service, String script, String quoted) {
     if (!quoted.equals(logged.put(Path.of(service.folder(), script), quoted))) {
-      log.accept("The script %s of %s was told: %s".formatted(script, service.name(), quoted));
+      log.accept(
+          "The server of %s has answered its script %s with: %s"
+              .formatted(service.name(), script, quoted));
     }
   }
 

@@ -49,6 +49,11 @@ public interface ConfigFiles {
     return null;
   }
 
+  /** Null where {@link #definition} is. */
+  default @Nullable Firewall firewall() {
+    return null;
+  }
+
   /** Reads the files as a daemon that starts would; null where there are none. */
   default @Nullable SelfCheck startCheck() {
     return null;

@@ -43,7 +43,7 @@ final class PoolerMonitor {
   private static final class Watched {
     private final ProbeWatch watch;
     private final ProofSchedule proof = new ProofSchedule(Epoch.NONE, Duration.ZERO);
-    private boolean proves;
+    private boolean entersProof;
     private Duration interval;
     private @Nullable Long ticket;
 
@@ -58,7 +58,7 @@ final class PoolerMonitor {
 
     void used(ProbeCall.Result result, Duration uptime, Moment now) {
       ticket = null;
-      if (result.unchecked() && proves) {
+      if (result.unchecked() && entersProof) {
         watch.skipped(now);
       } else {
         watch.ended(result.failure(), interval, now);
@@ -102,8 +102,8 @@ final class PoolerMonitor {
               new Pooler(group, service.name(), next.card().name(), next.card().incarnation());
           before.remove(pooler);
           Watched one = known.computeIfAbsent(pooler, _ -> new Watched(interval, now));
-          if (!one.proves && cluster.agreed().level() >= FeatureLevel.PROOFS) {
-            one.proves = true;
+          if (!one.entersProof && cluster.agreed().level() >= FeatureLevel.PROOFS) {
+            one.entersProof = true;
             one.watch.probeSoon(interval, now);
           }
           one.reachable = now;

@@ -58,6 +58,7 @@ public final class ProofMonitor implements Component {
   private final GroupProbes probes;
   private final ProbeMonitor clients;
   private final StandbyProbes standbys;
+  private final FirewallProofs firewalls;
   private final HealthMonitor health;
   private final Jobs jobs;
   private final Ports ports;
@@ -83,6 +84,7 @@ public final class ProofMonitor implements Component {
     tickets = cluster.self().incarnation().hashCode();
     tickets <<= Integer.SIZE;
     standbys = new StandbyProbes(cluster, probes, () -> ++tickets);
+    firewalls = new FirewallProofs(cluster, probes, jobs, () -> ++tickets);
   }
 
   /** The watch of the daemon's files and limits has ended a round. */
@@ -112,9 +114,11 @@ public final class ProofMonitor implements Component {
     ofGroups.keySet().removeAll(gone.keySet());
 
     standbys.step(clients::isServed, now);
+    Optional.ofNullable(ports.files().firewall()).ifPresent(each -> firewalls.step(each, now));
 
     List<Evidence> all = new ArrayList<>(clients.evidence());
     all.addAll(standbys.evidence());
+    all.addAll(firewalls.evidence());
     ofNode.forEach((kind, check) -> all.add(check.schedule.evidence(kind, null, "")));
     ofGroups.forEach((group, check) -> all.add(check.schedule.evidence(Kind.SUCCESSOR, group, "")));
     health.evidence(all);

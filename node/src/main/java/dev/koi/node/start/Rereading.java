@@ -11,12 +11,14 @@ import dev.koi.config.keys.KeyFile;
 import dev.koi.config.recovery.RecoveryRequest;
 import dev.koi.node.install.DiskCertificates;
 import dev.koi.node.install.DiskCopy;
+import dev.koi.node.install.FirewallCopy;
 import dev.koi.node.install.ServiceProber;
 import dev.koi.node.log.Words;
 import dev.koi.node.port.Certificates;
 import dev.koi.node.port.ConfigFiles;
 import dev.koi.node.port.DefinitionCopy;
 import dev.koi.node.port.Event;
+import dev.koi.node.port.Firewall;
 import dev.koi.node.port.Job;
 import dev.koi.node.port.Journal;
 import dev.koi.node.port.KeyFiles;
@@ -58,6 +60,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   private final DiskCopy definition;
   private final ServiceProber prober;
   private final StartCheck startCheck;
+  private final FirewallCopy firewall;
   private final DiskCertificates certificates;
   private volatile Reread.Fresh current;
   private volatile @Nullable PeersFile savedPeers;
@@ -77,6 +80,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
         () -> current().name(), stateDir, () -> Path.of(current().configuration().node().runDir()), inbox,
         text -> journal.say(Journal.Level.WARN, text));
     this.startCheck = new StartCheck(reader, inbox, journal);
+    this.firewall = new FirewallCopy(inbox);
     prober.discardLeftovers(text -> journal.say(Journal.Level.WARN, text));
     this.certificates =
         new DiskCertificates(this::current, inbox, text -> journal.say(Journal.Level.WARN, text));
@@ -123,6 +127,11 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
   @Override
   public Prober prober() {
     return prober;
+  }
+
+  @Override
+  public Firewall firewall() {
+    return firewall;
   }
 
   @Override
@@ -328,6 +337,7 @@ final class Rereading implements ConfigFiles, KeyFiles, AutoCloseable {
     definition.close();
     prober.close();
     startCheck.close();
+    firewall.close();
     certificates.close();
   }
 }

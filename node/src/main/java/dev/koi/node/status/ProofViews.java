@@ -96,6 +96,10 @@ final class ProofViews {
       next = "see the log there, and correct that before koinode or the machine restarts";
     } else if (evidence.kind() == Evidence.Kind.STANDBY) {
       next = "check the firewall and the server on " + evidence.subject();
+    } else if (evidence.kind() == Evidence.Kind.FIREWALL) {
+      next =
+          "open that port there; if it is meant to be closed on all nodes, a handover of the"
+              + " master's koinode forgets those clients";
     } else {
       next = "see the log there; koi repeats the check by itself";
     }
@@ -110,6 +114,7 @@ final class ProofViews {
       case POOLER -> "the pooler of " + group + " on " + subject + " serves a new client";
       case SUCCESSOR -> "it could take over " + group;
       case STANDBY -> "the standby " + subject + " of " + group + " accepts a new client";
+      case FIREWALL -> "its firewall admits the recent clients of " + group;
       case GUARDS -> "its guards can arm, and start a program";
       case START -> "its koinode would start again";
       case CHECKS -> "its periodic checks run in time";

@@ -1,6 +1,7 @@
 package dev.koi.services.definition;
 
 import dev.koi.core.guard.Leftover;
+import dev.koi.core.message.ClientPath;
 import dev.koi.core.service.ServiceOptions;
 import java.util.List;
 import java.util.Optional;
@@ -21,9 +22,6 @@ public final class LostClients {
 
   private static final List<String> ANY_ADDRESS = List.of("*", "0.0.0.0", "::", "::*");
 
-  /** A client's connection to an address and port of this machine, with addresses as keys. */
-  public record Connection(String client, String address, int port) {}
-
   private LostClients() {}
 
   /**
@@ -36,14 +34,14 @@ public final class LostClients {
       ServiceOptions before,
       @Nullable ServiceOptions after,
       Set<String> provided,
-      List<Connection> connections) {
+      List<ClientPath> connections) {
     ClientAccess was = ClientAccess.of(before);
-    Predicate<Connection> losesAddress =
+    Predicate<ClientPath> losesAddress =
         each -> was.provided().contains(each.address()) && !provided.contains(each.address());
-    Predicate<Connection> losesPort =
+    Predicate<ClientPath> losesPort =
         each -> after != null && serves(before, each) && !serves(after, each);
-    List<Connection> lost = connections.stream().filter(losesAddress.or(losesPort)).toList();
-    long others = lost.stream().map(Connection::client).distinct().count() - 1;
+    List<ClientPath> lost = connections.stream().filter(losesAddress.or(losesPort)).toList();
+    long others = lost.stream().map(ClientPath::client).distinct().count() - 1;
     return lost.stream()
         .findFirst()
         .map(
@@ -57,7 +55,7 @@ public final class LostClients {
   }
 
   /** A host's name may stand for any address. */
-  private static boolean serves(ServiceOptions options, Connection connection) {
+  private static boolean serves(ServiceOptions options, ClientPath connection) {
     List<String> ports =
         PORTS.stream().flatMap(name -> Stream.ofNullable(options.environment().get(name))).toList();
     List<String> addresses =

@@ -2,20 +2,20 @@ package dev.koi.services.definition;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.message.ClientPath;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.services.ServiceConf;
-import dev.koi.services.definition.LostClients.Connection;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 class LostClientsTest {
-  private static final List<Connection> CONNECTED =
+  private static final List<ClientPath> CONNECTED =
       List.of(
-          new Connection("192.0.2.50", "192.0.2.10", 5432),
-          new Connection("192.0.2.51", "192.0.2.10", 5432),
-          new Connection("192.0.2.52", "192.0.2.1", 22));
+          new ClientPath("192.0.2.50", "192.0.2.10", 5432),
+          new ClientPath("192.0.2.51", "192.0.2.10", 5432),
+          new ClientPath("192.0.2.52", "192.0.2.1", 22));
 
   private static ServiceOptions read(String text) {
     ServiceConf conf = ServiceConf.parse("service.conf", text);

@@ -1,5 +1,6 @@
 package dev.koi.wire.datagram;
 
+import dev.koi.core.message.ClientPath;
 import dev.koi.core.message.Evidence;
 import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.ServiceProblem;
@@ -67,6 +68,15 @@ final class HealthFields {
         .setPassedMillis(Objects.requireNonNullElse(evidence.passed(), Duration.ZERO).toMillis())
         .setExpiresMillis(evidence.expires().toMillis())
         .setDetail(evidence.detail())
+        .addAllClients(evidence.clients().stream().map(HealthFields::path).toList())
+        .build();
+  }
+
+  private static HealthProto.ClientPath path(ClientPath path) {
+    return HealthProto.ClientPath.newBuilder()
+        .setClient(path.client())
+        .setAddress(path.address())
+        .setPort(path.port())
         .build();
   }
 
@@ -80,7 +90,10 @@ final class HealthFields {
         named(Evidence.Outcome.values(), evidence.getOutcome(), Evidence.Outcome.FAILED),
         evidence.getHasPassed() ? Duration.ofMillis(evidence.getPassedMillis()) : null,
         Duration.ofMillis(evidence.getExpiresMillis()),
-        evidence.getDetail());
+        evidence.getDetail(),
+        evidence.getClientsList().stream()
+            .map(each -> new ClientPath(each.getClient(), each.getAddress(), each.getPort()))
+            .toList());
   }
 
   private static <E extends Enum<E>> E named(E[] values, String name, E unknown) {

@@ -2,7 +2,7 @@ package dev.koi.node.install;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.koi.services.definition.LostClients.Connection;
+import dev.koi.core.message.ClientPath;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -10,7 +10,7 @@ import java.net.Socket;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-class ClientReviewTest {
+class TcpConnectionsTest {
 
   @Test
   void theKernelsTablesGiveBothEndsOfAConnectionAndNoListener() throws IOException {
@@ -18,11 +18,11 @@ class ClientReviewTest {
     try (var listener = new ServerSocket(0, 1, server);
         var _ = new Socket(server, listener.getLocalPort(), InetAddress.ofLiteral("127.0.0.3"), 0);
         var _ = listener.accept()) {
-      List<Connection> found = ClientReview.connections();
+      List<ClientPath> found = TcpConnections.established();
       assertThat(found)
           .filteredOn(each -> each.port() == listener.getLocalPort())
           .filteredOn(each -> each.address().equals("127.0.0.2"))
-          .containsOnly(new Connection("127.0.0.3", "127.0.0.2", listener.getLocalPort()));
+          .containsOnly(new ClientPath("127.0.0.3", "127.0.0.2", listener.getLocalPort()));
     }
   }
 }
