@@ -135,7 +135,7 @@ class DisasterScenarios:
         self.eventually(lambda: self.site.replicating() == "d", "the main site follows d", 2 * PATIENCE)
         print(self.site["a"].run("koi", "status", *CONF).stdout, file=sys.stderr)
         history = json.loads(self.koi("d", "failovers", "-o", "json").splitlines()[-1])["failovers"]
-        takeover = next(each for each in history if each.get("to") == "d")
+        takeover = next(each for each in history if each.get("to") == "d" and each["group"] == "default")
         self.assertTrue(takeover.get("outageIsMinimum") or takeover["outageMillis"] > 0, takeover)
         notice = self.await_problem("a", "LOST_WRITES_KEPT")
         self.assertRegex(notice["text"], self.lost_writes(len(lost)))
@@ -144,8 +144,14 @@ class DisasterScenarios:
         self.koi("a", "replica", "prune", "--yes")
 
         new_writer.stop()
-        self.move("a", self.write_to(*self.names), "the move back")
-        self.assertEqual([], self.lost_rows(new_writer, "a"))
+        writer = self.write_to(*self.names)
+        self.koi("a", "status", "--wait", "3m")
+        self.koi("a", "drain", "d")
+        self.await_writes(writer)
+        self.assertLessEqual({group["master"] for group in self.site["a"].status()["groups"]}, set(MAIN))
+        self.koi("a", "undrain", "d")
+        master = self.site.await_replicating()
+        self.assertEqual([], self.lost_rows(new_writer, master) + self.lost_rows(writer, master))
         self.eventually(lambda: not self.votes().get("d", True), "d has no vote again", PATIENCE)
 
     def test_a_move_to_the_distant_node_and_back_loses_nothing(self):
@@ -176,7 +182,7 @@ class DisasterScenarios:
             self.assertEqual(0, done.returncode, done.stdout)
             master = self.site.await_replicating()
             self.assertEqual([], self.lost_rows(writer, master))
-        (group,) = self.site["a"].status()["groups"]
+        group = self.site["a"].status()["groups"][0]
         self.assertEqual(set(MAIN), {each["node"] for each in group["proofs"] if each["state"] == "proven"})
         self.assertNotIn("default: promoting", self.site["d"].said()[since:])
         self.assertIn("default: promoting", self.site[master].said())
@@ -205,7 +211,7 @@ class DisasterScenarios:
         self.site.link(up=True)
         probe.stop()
         self.assertEqual([], probe.acknowledged)
-        self.assertEqual([None], [group["master"] for group in self.site["a"].status()["groups"]])
+        self.assertEqual({None}, {group["master"] for group in self.site["a"].status()["groups"]})
         self.go_back(writer, distant)
 
     def test_the_main_site_was_only_cut_off_and_stops_when_the_link_returns(self):

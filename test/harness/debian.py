@@ -138,6 +138,7 @@ def database_root(version=12):
             chroot(
                 root,
                 """apt-get install -y --no-install-recommends postgresql redis-server iproute2 procps jq
+                apt-get install -y --no-install-recommends nftables
                 apt-get install -y --download-only haproxy cron
                 pg_dropcluster "$(ls /usr/lib/postgresql)" main
                 systemctl disable redis-server

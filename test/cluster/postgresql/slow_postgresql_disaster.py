@@ -1,10 +1,13 @@
 """PostgreSQL at a main site, with a distant copy in another subnet."""
 
+from shutil import which
+
 from definition_case import DefinitionCase
 from disaster_scenarios import DisasterScenarios, TwoSites, row_ids
 
 from harness.pgclient import Writer, server_programs
 from harness.postgresql_site import PostgresqlSite, missing_for_postgresql
+from manual import blocks
 
 ALONE = True
 
@@ -41,11 +44,12 @@ class Site(TwoSites, PostgresqlSite):
 
 
 class PostgresqlDisasterTest(DisasterScenarios, DefinitionCase):
-    missing = staticmethod(missing_for_postgresql)
+    missing = staticmethod(lambda: missing_for_postgresql() or (None if which("pgbouncer") else "needs pgbouncer"))
     new_site = Site
 
     def definition(self):
-        return "service postgresql {\n  template postgresql\n  clients 10.9.9.0/24\n}\n"
+        networks = {'"10.9.0.0/24': '"10.9.9.0/24, 10.9.0.0/24', "10.9.0.": "10.9.1.", "198.51.100.": "10.9.2."}
+        return blocks("how-to/disaster-recovery.md", "1. Set it up", **networks)[0]
 
     def lost_writes(self, _rows):
         return r"has what the master lacks: [1-9]\d* bytes of WAL, from \S+ to \S+"

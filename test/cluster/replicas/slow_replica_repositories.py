@@ -108,6 +108,11 @@ class RepositoryScriptsTest(ScriptsCase):
         a.run("./backup")
         self.assertEqual([2, 2], [len(each) for each in self.labels()])
 
+    def test_a_plan_says_that_another_stanza_leaves_the_backups_behind(self) -> None:
+        a = self.a
+        self.assertNotIn("KOI_CAUTION", a.run("./validate", KOI_CHANGED="MAX_LAG"))
+        self.assertIn("KOI_CAUTION gets another stanza", a.run("./validate", KOI_CHANGED="STANZA", STANZA="mian"))
+
     def test_new_database_claims_no_empty_repository_while_another_has_the_real_one(self) -> None:
         a, b = self.a, self.b
         a.run("./stop")

@@ -146,7 +146,7 @@ final class ReplicaCluster {
     ReplicaSet set = replicaSet();
     return set != null
         && set.master().name().text().equals(master())
-        && set.required() > 0
+        && (set.required() > 0 || data.replicas().size() == 1)
         && set.sync().standbys().size() == data.replicas().size() - 1
         && data.replicas().stream()
             .allMatch(r -> r.isWritable() || (r.streams() && data.isComplete(r)));

@@ -6,13 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.config.Configuration;
 import dev.koi.config.Loader;
+import dev.koi.core.agreed.FeatureLevel;
+import dev.koi.core.problem.ProblemKind;
 import dev.koi.node.base.Settings;
 import dev.koi.node.port.Event;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.Request;
+import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
 import dev.koi.wire.api.Verdict;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +42,21 @@ class VerdictEvidenceTest {
     cluster.settle();
     assertVerdict(cluster, Verdict.DEGRADED, "No standby can take over web (d: not heard)");
     assertVerdict(new GroupCluster(section("web", "runners \"a, b, x\"")), Verdict.OK, "");
+  }
+
+  @Test
+  void aDatabaseOnTheOnlyNodeIsOk() {
+    var replication = new Shape.Replication(1, false, true, false);
+    var cluster =
+        new ReplicaCluster(
+            ReplicaShape.of(1, 1, replication, Set.of(), new Chance(1)), FeatureLevel.SUPPORTED);
+    cluster.pass(Duration.ofSeconds(30));
+    List<Response> answers = new ArrayList<>();
+    new RolloutClient(cluster.stage, new Chance(1)).ask(Request.of(Command.STATUS), answers::add);
+    cluster.await("the leader answers", () -> !answers.isEmpty());
+    StatusView view = requireNonNull(answers.getFirst().status());
+    assertThat(view.verdict()).as("%s", view.problems()).isEqualTo(Verdict.OK);
+    assertThat(view.problems()).anyMatch(each -> each.is(ProblemKind.WRITES_UNPROTECTED));
   }
 
   @Test

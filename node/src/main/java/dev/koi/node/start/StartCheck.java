@@ -1,5 +1,7 @@
 package dev.koi.node.start;
 
+import dev.koi.node.journal.DamagedJournal;
+import dev.koi.node.journal.JournalCheck;
 import dev.koi.node.log.Words;
 import dev.koi.node.os.BackgroundThreads;
 import dev.koi.node.port.DamagedFile;
@@ -9,6 +11,7 @@ import dev.koi.node.port.Journal;
 import dev.koi.node.port.Reread;
 import dev.koi.node.port.SelfCheck;
 import dev.koi.node.real.RealDisk;
+import dev.koi.node.real.RealLedger;
 import dev.koi.node.state.Memory;
 import dev.koi.wire.state.DamagedState;
 import dev.koi.wire.state.StateCodec;
@@ -27,6 +30,7 @@ final class StartCheck implements SelfCheck, AutoCloseable {
   private final Journal journal;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(new BackgroundThreads("koi-start-check"));
+  private final JournalCheck store = new JournalCheck();
   private String logged = "";
 
   StartCheck(Reader reader, Consumer<Event> inbox, Journal journal) {
@@ -46,8 +50,14 @@ final class StartCheck implements SelfCheck, AutoCloseable {
           found(
               "its configuration or its key is missing or has an error",
               String.join("; ", mistakes.lines()));
-      case Reread.Fresh fresh ->
-          ofState(Path.of(fresh.configuration().node().stateDir())).or(StartCheck::ofUnit);
+      case Reread.Fresh fresh -> {
+        Path folder = Path.of(fresh.configuration().node().stateDir());
+        boolean hasStore =
+            fresh.configuration().cluster().hasStore() && fresh.configuration().node().elector();
+        yield ofState(folder)
+            .or(() -> hasStore ? ofStore(folder) : Optional.empty())
+            .or(this::ofUnit);
+      }
     };
   }
 
@@ -63,11 +73,22 @@ final class StartCheck implements SelfCheck, AutoCloseable {
       String fault = e instanceof DamagedFile ? "is damaged" : "cannot be read";
       return found("its state file " + fault, Words.of(e));
     }
-    logged = "";
     return Optional.empty();
   }
 
-  private static Optional<String> ofUnit() {
+  private Optional<String> ofStore(Path folder) {
+    try {
+      store.run(folder.resolve(RealLedger.FOLDER));
+      return Optional.empty();
+    } catch (DamagedJournal e) {
+      return found("its copy of the store is damaged", String.valueOf(e.getMessage()));
+    } catch (IOException e) {
+      return found("its copy of the store cannot be read", Words.of(e));
+    }
+  }
+
+  private Optional<String> ofUnit() {
+    logged = "";
     try {
       return OwnUnit.obstacle();
     } catch (IOException e) {

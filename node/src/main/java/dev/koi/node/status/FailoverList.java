@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 
 /** Answers {@code koi failovers} from this node's history. */
 public record FailoverList(ClusterView cluster, FailoverRecorder recorder) {
@@ -28,7 +29,10 @@ public record FailoverList(ClusterView cluster, FailoverRecorder recorder) {
                 entry -> request.group() == null || entry.group().text().equals(request.group()))
             .toList();
     List<FailoversView.Failover> failovers =
-        databaseFirst(found.stream().filter(entry -> !entry.isSuspension()).toList()).stream()
+        databaseFirst(
+                found.stream().filter(entry -> !entry.isSuspension()).toList(),
+                group -> cluster.agreed().group(group).replicas() != null)
+            .stream()
             .limit(limit)
             .map(this::failover)
             .toList();
@@ -45,11 +49,12 @@ public record FailoverList(ClusterView cluster, FailoverRecorder recorder) {
   }
 
   /** A lost node ends all its groups at once, and of those the database's is the one to explain. */
-  private List<Failover> databaseFirst(List<Failover> newestFirst) {
+  static List<Failover> databaseFirst(
+      List<Failover> newestFirst, Predicate<GroupName> hasDatabase) {
     List<Failover> ordered = new ArrayList<>(newestFirst);
     for (Failover each : newestFirst) {
       Failover latest = newestFirst.getFirst();
-      if (cluster.agreed().group(each.group()).replicas() != null
+      if (hasDatabase.test(each.group())
           && Objects.equals(each.from(), latest.from())
           && each.cause().equals(latest.cause())
           && Duration.between(each.began(), latest.began()).abs().compareTo(ONE_LOSS) < 0) {

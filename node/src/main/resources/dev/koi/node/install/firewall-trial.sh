@@ -131,6 +131,7 @@ try() {
 }
 
 if [[ $1 == digest ]]; then
+  has nft || has iptables-save || fail "neither nft nor iptables is installed"
   all=$(rules) || fail "koinode may not read the rules"
   [[ -z $all ]] || cksum <<<"$all"
 else

@@ -67,6 +67,30 @@ class JournalFolderTest {
   }
 
   @Test
+  void damageIsFoundWhileItIsInUse() throws Exception {
+    JournalCheck check = new JournalCheck();
+    check.run(folder);
+    try (JournalFolder journal = begun()) {
+      journal.write(List.of(new Write.Append(entries(1, 9, 2))));
+      journal.write(List.of(new Write.Compact(snapshot(5, 2, 100), 5)));
+      journal.write(List.of(new Write.Append(entries(10, 12, 2))));
+      journal.flush();
+      for (String name : files()) {
+        Path file = folder.resolve(name);
+        byte[] sound = Files.readAllBytes(file);
+        check.run(folder);
+        Files.delete(file);
+        assertThatThrownBy(() -> check.run(folder)).isInstanceOf(DamagedJournal.class);
+        byte[] damaged = sound.clone();
+        damaged[Segment.HEAD_BYTES + Segment.FRAME_BYTES] ^= 1;
+        Files.write(file, damaged);
+        assertThatThrownBy(() -> new JournalCheck().run(folder)).hasMessageContaining(name);
+        Files.write(file, sound);
+      }
+    }
+  }
+
+  @Test
   void itIsFoundAgainWhereDigitsAreWrittenOtherwise() throws Exception {
     Locale before = Locale.getDefault();
     Locale.setDefault(Locale.forLanguageTag("fa-IR"));
