@@ -174,7 +174,7 @@ def mariadb_root(version=12):
     with building(name) as root:
         if root:
             run("cp", "-a", minimal_root(version), root)
-            install_stopped(root, "mariadb-server mariadb-backup keepalived iproute2 procps jq")
+            install_stopped(root, "mariadb-server mariadb-backup keepalived iproute2 nftables procps jq")
             chroot(root, "systemctl disable mariadb keepalived")
             chroot(root, "systemctl mask apt-daily.timer apt-daily-upgrade.timer")
     return CACHE / name

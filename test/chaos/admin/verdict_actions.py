@@ -38,8 +38,22 @@ def firewall_on_standbys(run: Run) -> None:
         run.watch()
 
 
+def await_firewall_proofs(run: Run) -> None:
+    """koi takes a connection for a client's only after it has lasted for a while."""
+
+    def has_all() -> bool:
+        status = run.monitors[0].latest
+        proofs = status["evidence"] if status else []
+        proven = [each for each in proofs if each["kind"] == "firewall" and each["state"] == "proven"]
+        return len(proven) == len(run.site.machines)
+
+    if not run.wait(has_all, 4 * LOGIN_SECONDS):
+        raise Violation("not every node has proven that its firewall admits the client")
+
+
 def master_admits_only_nodes(run: Run) -> None:
     """The master's firewall does so for all but the nodes, whose probes go on passing."""
+    await_firewall_proofs(run)
     nodes = ", ".join(each.address for each in run.site.machines)
     with firewall(run, [run.master], f"iifname != lo ip saddr != {{ {nodes} }}"):
         run.watch()
@@ -47,6 +61,7 @@ def master_admits_only_nodes(run: Run) -> None:
 
 def standbys_close_the_address(run: Run) -> None:
     """The standbys' firewalls do so for the virtual IP, which they do not have yet."""
+    await_firewall_proofs(run)
     with firewall(run, run.standbys, f"ip daddr {VIP}"):
         run.watch()
 

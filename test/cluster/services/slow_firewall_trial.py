@@ -71,7 +71,18 @@ class TrialTest(unittest.TestCase):
         self.expect(REJECTED, nft(f"ip daddr {VIP} tcp dport {PORT} reject with tcp reset"))
         self.expect(ADMITTED, nft(f"ip daddr {VIP} drop"), address="")
         self.expect(REJECTED, nft(f"ip daddr {NODE} drop"), address="")
+        self.expect(REJECTED, nft("counter", "drop").replace("inet site", "ip filter"))
+        self.expect(REJECTED, nft(f"tcp sport {PORT} drop").replace("input", "output"))
+        self.expect(REJECTED, nft('drop comment "message queue"'))
         self.expect(IMPOSSIBLE, nft("ether saddr 02:00:00:00:00:09 drop"))
+
+    def test_the_interface_is_that_of_the_address_and_not_that_of_the_route_to_the_client(self):
+        self.on("a", nft('iifname "lan" accept', "drop") + "; ip route add default via 10.8.0.254")
+        self.assertEqual(ADMITTED, self.script("try", "10.7.0.50", VIP, str(PORT)).returncode)
+        self.assertEqual(REJECTED, self.script("try", "10.7.0.50", "10.6.0.10", str(PORT)).returncode)
+        self.assertEqual(ADMITTED, self.script("try", "10.7.0.50", "10.6.0.10", str(PORT), "lan").returncode)
+        self.on("a", f"ip address add {VIP}/24 dev lan")
+        self.assertEqual(ADMITTED, self.script("try", "10.7.0.50", VIP, str(PORT)).returncode)
 
     def test_ipv6(self):
         self.expect(ADMITTED, nft("meta nfproto ipv4 drop"), CLIENT6, VIP6)

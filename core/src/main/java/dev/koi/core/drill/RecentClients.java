@@ -27,37 +27,67 @@ public final class RecentClients {
   /** Such a client cannot show that it still wants to connect. */
   private static final Duration KEEP_REJECTED = Duration.ofDays(1);
 
-  private final Map<ClientPath, Duration> lastSeen = new LinkedHashMap<>();
+  /** Servers end a connection that has not logged in sooner, so a stranger does not count. */
+  private static final Duration COUNTS_AFTER = Duration.ofSeconds(70);
 
+  private record Seen(Duration first, Duration last) {
+    boolean counts() {
+      return last.minus(first).compareTo(COUNTS_AFTER) >= 0;
+    }
+
+    Duration kept(boolean rejected) {
+      if (counts()) {
+        return rejected ? KEEP_REJECTED : KEEP_ADMITTED;
+      }
+      return COUNTS_AFTER;
+    }
+  }
+
+  private final Map<ClientPath, Seen> seen = new LinkedHashMap<>();
+
+  /** Those to try. */
   public List<ClientPath> paths() {
-    return List.copyOf(lastSeen.keySet());
+    return List.copyOf(seen.keySet());
+  }
+
+  /** Those that have been connected for long enough to count. */
+  public List<ClientPath> counted() {
+    return seen.entrySet().stream()
+        .filter(each -> each.getValue().counts())
+        .map(Map.Entry::getKey)
+        .toList();
   }
 
   /** A standby has those of its master, and goes on with them after a failover. */
   public void adopt(List<ClientPath> ofMaster, Duration now) {
-    lastSeen.clear();
-    ofMaster.stream().limit(MAX_CLIENTS).forEach(each -> lastSeen.put(each, now));
+    seen.clear();
+    ofMaster.stream()
+        .limit(MAX_CLIENTS)
+        .forEach(each -> seen.put(each, new Seen(now.minus(COUNTS_AFTER), now)));
   }
 
   public void retain(Predicate<ClientPath> wanted) {
-    lastSeen.keySet().removeIf(wanted.negate());
+    seen.keySet().removeIf(wanted.negate());
   }
 
   /** Enters what a master has found. A new client replaces the rejected ones of its target. */
   public void update(List<ClientPath> connected, Set<ClientPath> rejected, Duration now) {
-    connected.forEach(each -> lastSeen.replace(each, now));
-    lastSeen
-        .entrySet()
-        .removeIf(
-            each -> {
-              Duration kept = rejected.contains(each.getKey()) ? KEEP_REJECTED : KEEP_ADMITTED;
-              return now.minus(each.getValue()).compareTo(kept) > 0;
-            });
     for (ClientPath each : connected) {
-      if (!rejected.contains(each) && isWanted(each, lastSeen.keySet(), rejected)) {
-        lastSeen.keySet().removeIf(old -> old.hasTargetOf(each) && rejected.contains(old));
-        if (lastSeen.size() < MAX_CLIENTS) {
-          lastSeen.put(each, now);
+      if (!rejected.contains(each)) {
+        seen.computeIfPresent(each, (_, before) -> new Seen(before.first(), now));
+      }
+    }
+    seen.entrySet()
+        .removeIf(
+            each ->
+                now.minus(each.getValue().last())
+                        .compareTo(each.getValue().kept(rejected.contains(each.getKey())))
+                    > 0);
+    for (ClientPath each : connected) {
+      if (!rejected.contains(each) && isWanted(each, seen.keySet(), rejected)) {
+        seen.keySet().removeIf(old -> old.hasTargetOf(each) && rejected.contains(old));
+        if (seen.size() < MAX_CLIENTS) {
+          seen.put(each, new Seen(now, now));
         }
       }
     }

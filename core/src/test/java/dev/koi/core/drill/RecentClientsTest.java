@@ -25,6 +25,17 @@ class RecentClientsTest {
   }
 
   @Test
+  void aStrangerWhoIsSoonShutOutNeverCounts() {
+    clients.update(List.of(FIRST, SECOND), Set.of(), ofMinutes(0));
+    clients.update(List.of(FIRST, SECOND), Set.of(), ofMinutes(1));
+    assertThat(clients.counted()).isEmpty();
+    clients.update(List.of(FIRST, SECOND), Set.of(FIRST), ofMinutes(2));
+    assertThat(clients.counted()).containsExactly(SECOND);
+    clients.update(List.of(FIRST, SECOND), Set.of(FIRST), ofMinutes(3));
+    assertThat(clients.paths()).containsExactly(SECOND);
+  }
+
+  @Test
   void onlyATargetThatRejectsAllItsClientsCounts() {
     List<ClientPath> known = List.of(FIRST, SECOND, OF_POOLER);
     assertThat(RecentClients.lockedOut(known, Set.of(FIRST))).isEmpty();
@@ -34,7 +45,7 @@ class RecentClientsTest {
 
   @Test
   void aClientThatHasLeftIsForgottenSoonerThanOneThatIsRejected() {
-    clients.update(List.of(FIRST, SECOND, OF_POOLER), Set.of(), ofMinutes(0));
+    clients.adopt(List.of(FIRST, SECOND, OF_POOLER), ofMinutes(0));
     clients.update(List.of(SECOND), Set.of(OF_POOLER), ofMinutes(11));
     assertThat(clients.paths()).containsExactly(SECOND, OF_POOLER);
     clients.update(List.of(SECOND), Set.of(OF_POOLER), ofHours(25));

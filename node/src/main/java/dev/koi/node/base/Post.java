@@ -144,6 +144,11 @@ public final class Post {
     return host == null ? null : AddressText.of(host);
   }
 
+  /** The addresses of all paths to other nodes. */
+  public List<String> hosts(Moment now) {
+    return links.paths(now).stream().map(path -> AddressText.of(path.address().getAddress())).toList();
+  }
+
   /** See {@link Datagrams#hasLink}. True if no address of the node is known. */
   public boolean hasLinkTo(NodeId node, Moment now) {
     List<InetSocketAddress> addresses =

@@ -10,13 +10,13 @@ import dev.koi.node.port.Job;
 import dev.koi.services.CommandOutput;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.NetworkInterface;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
@@ -29,7 +29,9 @@ public final class FirewallCopy implements Firewall, AutoCloseable {
 
   private static final String SCRIPT = "firewall-trial.sh";
   private static final int REJECTED = 10;
-  private static final int MAX_RESULTS = 1000;
+
+  /** A result also depends on routes, which the digest leaves out. */
+  private static final Duration KEEP_PASS = Duration.ofMinutes(5);
 
   /** The groups ask at about the same time, and share one reading. */
   private static final Duration SHORTEST_REUSE = Duration.ofSeconds(1);
@@ -42,7 +44,8 @@ public final class FirewallCopy implements Firewall, AutoCloseable {
       Executors.newSingleThreadExecutor(new BackgroundThreads("koi-firewall"));
   private final Reading<List<ClientPath>> connections = new Reading<>(TcpConnections::established);
   private final Reading<String> digest = new Reading<>(() -> output(script("digest")));
-  private final Map<ClientPath, Boolean> admitted = new HashMap<>();
+  private final Set<ClientPath> admitted = new HashSet<>();
+  private long triedAt;
   private String triedDigest = "";
 
   private interface Source<T> {
@@ -93,15 +96,16 @@ public final class FirewallCopy implements Firewall, AutoCloseable {
     List<ClientPath> connected = new ArrayList<>();
     try {
       for (ClientPath each : call.known()) {
-        if (!admits(each)) {
+        if (!admits(each, call)) {
           rejected.add(each);
         }
       }
       for (ClientPath each : clients(call)) {
         if (tried.size() < call.known().size() + RecentClients.MAX_CLIENTS
-            && RecentClients.isWanted(each, tried, rejected)) {
+            && RecentClients.isWanted(each, tried, rejected)
+            && !isLocal(each.client())) {
           tried.add(each);
-          if (!admits(each)) {
+          if (!admits(each, call)) {
             rejected.add(each);
           }
         }
@@ -115,7 +119,6 @@ public final class FirewallCopy implements Firewall, AutoCloseable {
     return new Trial(connected, rejected, null);
   }
 
-  /** A program on this machine passes no firewall on its way. */
   private List<ClientPath> clients(Call call) throws IOException {
     if (call.ports().isEmpty()) {
       return List.of();
@@ -125,26 +128,37 @@ public final class FirewallCopy implements Firewall, AutoCloseable {
         .filter(each -> call.ports().contains(each.port()))
         .filter(each -> anyAddress || call.addresses().contains(each.address()))
         .filter(each -> !call.nodes().contains(each.client()))
-        .filter(each -> !each.client().equals(each.address()) && !each.client().startsWith("fe80:"))
+        .filter(each -> !each.client().startsWith("fe80:"))
         .map(each -> anyAddress ? new ClientPath(each.client(), "", each.port()) : each)
         .toList();
   }
 
-  private boolean admits(ClientPath path) throws IOException {
+  /** A program on this machine does not come in through an interface. */
+  private static boolean isLocal(String address) throws IOException {
+    InetAddress parsed = InetAddress.ofLiteral(address);
+    return parsed.isLoopbackAddress() || NetworkInterface.getByInetAddress(parsed) != null;
+  }
+
+  /** A rejection is always tried again, so that three failures are three trials. */
+  private boolean admits(ClientPath path, Call call) throws IOException {
     String rules = digest.get();
-    if (!rules.equals(triedDigest) || admitted.size() > MAX_RESULTS) {
+    if (!rules.equals(triedDigest) || System.nanoTime() - triedAt > KEEP_PASS.toNanos()) {
       triedDigest = rules;
+      triedAt = System.nanoTime();
       admitted.clear();
     }
-    if (!rules.isEmpty() && !admitted.containsKey(path)) {
-      CommandOutput ended =
-          script("try", path.client(), path.address(), Integer.toString(path.port()));
-      if (ended.exitCode() != REJECTED) {
-        var _ = output(ended);
-      }
-      admitted.put(path, ended.exitCode() == 0);
+    if (rules.isEmpty() || admitted.contains(path)) {
+      return true;
     }
-    return admitted.getOrDefault(path, true);
+    String device = call.devices().getOrDefault(path.address(), "");
+    CommandOutput ended =
+        script("try", path.client(), path.address(), Integer.toString(path.port()), device);
+    if (ended.exitCode() == REJECTED) {
+      return false;
+    }
+    var _ = output(ended);
+    admitted.add(path);
+    return true;
   }
 
   private static String output(CommandOutput ended) throws IOException {

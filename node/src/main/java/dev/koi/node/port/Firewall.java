@@ -2,6 +2,7 @@ package dev.koi.node.port;
 
 import dev.koi.core.message.ClientPath;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -13,10 +14,15 @@ public interface Firewall {
    *
    * @param ports at which to look for further clients; empty on a standby
    * @param addresses at which to look for them; empty for any of this node's
+   * @param devices the interface of each address that names one
    * @param nodes the addresses that are no clients
    */
   record Call(
-      List<ClientPath> known, Set<Integer> ports, Set<String> addresses, Set<String> nodes) {}
+      List<ClientPath> known,
+      Set<Integer> ports,
+      Set<String> addresses,
+      Map<String, String> devices,
+      Set<String> nodes) {}
 
   /**
    * What came of it.

@@ -10,6 +10,7 @@ import dev.koi.core.message.ClientPath;
 import dev.koi.core.message.Evidence;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Jobs;
 import dev.koi.node.port.Firewall;
@@ -17,13 +18,14 @@ import dev.koi.node.status.ClusterView;
 import dev.koi.services.definition.ClientAccess;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Proves that this node's firewall admits the recent clients of each group. The probes cannot, as
@@ -103,11 +105,21 @@ final class FirewallProofs {
                     ? each.address().isEmpty()
                     : addresses.contains(each.address())));
     Set<String> nodes =
-        cluster.heard().fresh(now, cluster.self().patience()).stream()
-            .flatMap(peer -> Stream.ofNullable(probes.addressOf(peer.id(), now)))
+        probes.nodeAddresses(now).stream()
             .map(each -> Leftover.named(each).key())
             .collect(Collectors.toSet());
-    var call = new Firewall.Call(one.clients.paths(), master ? ports : Set.of(), addresses, nodes);
+    Map<String, String> devices = new HashMap<>();
+    for (ProbeCall.Service each : probes.services(group)) {
+      if (each.options().type() instanceof ServiceType.Vip vip) {
+        vip.addresses().stream()
+            .filter(address -> address.device() != null)
+            .forEach(
+                address -> devices.put(address.key(), Objects.requireNonNull(address.device())));
+      }
+    }
+    var call =
+        new Firewall.Call(
+            one.clients.paths(), master ? ports : Set.of(), addresses, devices, nodes);
     one.running = true;
     jobs.<Firewall.Trial>run(
         tickets.getAsLong(),
@@ -120,7 +132,7 @@ final class FirewallProofs {
     if (master) {
       one.clients.update(trial.connected(), trial.rejected(), now);
     }
-    List<ClientPath> known = one.clients.paths();
+    List<ClientPath> known = one.clients.counted();
     one.reported = !known.isEmpty() || !trial.rejected().isEmpty() || trial.untried() != null;
     if (trial.untried() != null) {
       one.proof.unprovable(trial.untried(), AFTER_NO_TRIAL, now);
@@ -145,7 +157,7 @@ final class FirewallProofs {
         (group, one) -> {
           Evidence evidence = one.proof.evidence(Evidence.Kind.FIREWALL, group, "");
           if (one.reported && evidence.outcome() != Evidence.Outcome.PENDING) {
-            all.add(evidence.withClients(one.clients.paths()));
+            all.add(evidence.withClients(one.clients.counted()));
           }
         });
     return all;

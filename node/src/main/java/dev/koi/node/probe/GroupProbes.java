@@ -174,6 +174,11 @@ public final class GroupProbes {
     return node.equals(cluster.self().id()) ? "127.0.0.1" : post.hostOf(node, now);
   }
 
+  /** All at which the other nodes are known. */
+  List<String> nodeAddresses(Moment now) {
+    return post.hosts(now);
+  }
+
   /** False on a node that runs no probes and no script {@code prepare}. */
   public boolean canRun() {
     return prober != null;

@@ -3,9 +3,10 @@
 # The rules are copied into a new network namespace, and the client's address is given to a second one.
 # Nothing changes on the machine, and no packet leaves it.
 #
-#   firewall-trial.sh digest                   prints a digest of the rules, and nothing if there are none
-#   firewall-trial.sh try CLIENT ADDRESS PORT  exits with 0 or REJECTED; an empty ADDRESS is the machine's own
+#   firewall-trial.sh digest                             prints a digest of the rules; nothing without any
+#   firewall-trial.sh try CLIENT ADDRESS PORT [DEVICE]   exits with 0 or REJECTED
 #
+# An empty ADDRESS is the machine's own. DEVICE is the interface that a virtual IP is configured for.
 # With any other exit code, the last line gives the reason. Everyone may read it, so it quotes no rule.
 set -u -o pipefail
 export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin
@@ -19,16 +20,13 @@ fail() {
 has() { command -v "$1" >/dev/null; }
 
 # Calls the function with the name of each program of iptables, without "-save", that may have rules.
-# With nft, those of the backend nft are among its own.
 each_iptables() {
   local family name
   for family in ip ip6; do
     name=
     [[ ! -r /proc/net/${family}_tables_names ]] || read -r name <"/proc/net/${family}_tables_names"
     if [[ $name ]] && has "${family}tables-legacy-save"; then "$1" "${family}tables-legacy" || return; fi
-    if [[ ${2-} ]] || ! has nft; then
-      if has "${family}tables-nft-save"; then "$1" "${family}tables-nft" || return; fi
-    fi
+    if has "${family}tables-nft-save"; then "$1" "${family}tables-nft" || return; fi
   done
 }
 
@@ -36,7 +34,7 @@ saved() { "$1-save" | sed '/^#/d; s/ \[[0-9]*:[0-9]*\]$//'; }
 
 rules() {
   if has nft; then nft -s list ruleset || return; fi
-  each_iptables saved "${1-}"
+  each_iptables saved
 } 2>/dev/null
 
 in_copy() { nsenter --net="$copy" "$@"; }
@@ -49,16 +47,17 @@ copy_iptables() { saved "$1" | XTABLES_LOCKFILE=/dev/null in_copy "$1-restore"; 
 # nft cannot load what iptables has made. A table with an owner would end with the nft that loads it.
 copy_rules() {
   local family name table
+  each_iptables copy_iptables || return
   while read -r _ family name; do
     [[ $name ]] || continue
     table=$(nft -s list table "$family" "$name" 2>&1) || return
     if [[ $table == *'managed by iptables-nft'* || $table == *' xt '* ]]; then
-      has "${family}tables-nft-save" || return
+      table=$("${family}tables-nft-save" -t "$name" 2>&1) && [[ $table != *incompatible* ]] || return
     else
+      in_copy nft delete table "$family" "$name" # iptables may have restored a part of it
       sed '/^\tflags .*owner/d' <<<"$table" | in_copy nft -f - || return
     fi
   done <<<"$(! has nft || nft list tables)"
-  each_iptables copy_iptables all
 } 2>/dev/null
 
 # Rules may name any of the machine's interfaces.
@@ -107,15 +106,25 @@ new_namespace() {
   [[ $(readlink "$opened") == "$name" && ! $opened -ef /proc/self/ns/net ]]
 } 2>/dev/null
 
+# The interface whose network has this address, on which the packets for it arrive. Empty if there is none.
+link_of() {
+  local route
+  route=$(ip -o route get fibmatch "$1" 2>&-)
+  [[ $route != *' via '* && $route =~ \ dev\ ([^ ]+) && ${BASH_REMATCH[1]} != lo ]] || return 0
+  [[ $(ip -o -d link show dev "${BASH_REMATCH[1]}") == *' dummy '* ]] || echo "${BASH_REMATCH[1]}"
+}
+
 try() {
   client=$1 address=$2
   [[ $client$address =~ ^[0-9a-f.:]+$ && $3 =~ ^[0-9]+$ ]] || fail "these are no addresses"
   route=$(ip -o route get "$client" 2>&-) || fail "this node has no route to the client $client"
   [[ $route != local* ]] || exit 0
   [[ $route =~ \ dev\ ([^ ]+).*\ src\ ([^ ]+) ]] || fail "the route to the client $client has no source"
-  device=${BASH_REMATCH[1]} address=${address:-${BASH_REMATCH[2]}}
-  all=$(rules all) || fail "koinode may not read the rules"
-  if grep -Eq '\<(queue|ipsec)\>|ether saddr|NFQUEUE|--mac-source|-m policy' <<<"$all"; then
+  device='' routed=${BASH_REMATCH[1]} address=${address:-${BASH_REMATCH[2]}}
+  [[ -z $2 ]] || device=${4:-$(link_of "$2")}
+  device=${device:-$routed}
+  all=$(rules) || fail "koinode may not read the rules"
+  if grep -Eq '\<(queue|ipsec)\>|ether saddr|NFQUEUE|--mac-source|-m policy' < <(sed 's/"[^"]*"//g' <<<"$all"); then
     fail "the rules depend on a queue, IPsec or a hardware address"
   fi
   { new_namespace && copy=$opened && new_namespace && origin=$opened; } ||
@@ -125,7 +134,7 @@ try() {
   # Nothing listens, so a connection that is admitted is refused at once.
   # shellcheck disable=SC2016
   in_origin timeout 0.5 bash -c ': <"/dev/tcp/$0/$1"' "$address" "$3" 2>&-
-  [[ $(segments in_copy InSegs) != [1-9]* ]] || exit 0
+  [[ $(segments in_copy InSegs) != [1-9]* || $(segments in_origin InSegs) != [1-9]* ]] || exit 0
   [[ $(segments in_origin OutSegs) == [1-9]* ]] || fail "the trial has sent nothing"
   exit $REJECTED
 }
@@ -135,5 +144,5 @@ if [[ $1 == digest ]]; then
   all=$(rules) || fail "koinode may not read the rules"
   [[ -z $all ]] || cksum <<<"$all"
 else
-  try "$2" "$3" "$4"
+  try "${@:2}"
 fi

@@ -2,6 +2,7 @@ package dev.koi.drivers.postgresql.io;
 
 import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.io.Time;
 import dev.koi.drivers.postgresql.plan.HostRules;
 import dev.koi.drivers.postgresql.plan.LoginRules;
 import java.io.IOException;
@@ -15,7 +16,9 @@ import java.util.stream.Stream;
 
 /** Compares the clients that are connected with access rules. Their sessions outlast any rule. */
 public record ConnectedClients(Instance pg) {
-  private static final int CONNECT_MILLIS = 4000;
+  private static final int CONNECT_MILLIS = 2000;
+  private static final int ATTEMPTS = 3;
+  private static final int PAUSE_MILLIS = 2000;
 
   /** What keeps them, or any application, from logging in again now. */
   public List<Finding> lockedOut() {
@@ -39,7 +42,18 @@ public record ConnectedClients(Instance pg) {
                 .runScript(script)));
   }
 
+  /** A server that is restarted, or a lost answer of DNS, is no outage. */
   private static boolean answers(String host, int port) {
+    for (int attempt = 1; !answersNow(host, port); attempt++) {
+      if (attempt == ATTEMPTS) {
+        return false;
+      }
+      Time.sleep(PAUSE_MILLIS);
+    }
+    return true;
+  }
+
+  private static boolean answersNow(String host, int port) {
     try {
       return Stream.of(InetAddress.getAllByName(host)).anyMatch(each -> answers(each, port));
     } catch (UnknownHostException _) {
