@@ -1,5 +1,5 @@
 # shellcheck shell=bash disable=SC2154
-# The limits at which PgBouncer turns clients away.
+# The limits and states in which PgBouncer turns clients away.
 
 # Sets `file_limit`. At that limit the console does not answer either, and a lookup needs a few files.
 lacks_files() {
@@ -23,4 +23,13 @@ report_client_limit() {
   echo "KOI_PROBLEM [PGBOUNCER_AT_LIMIT critical] PgBouncer turns clients away: it has $limit, its" \
     "max_client_conn"
   echo "KOI_ADVICE raise max_client_conn in the service's settings, or find the client that leaks connections"
+}
+
+# report_disabled TABLES: the last two columns of SHOW DATABASES are `paused` and `disabled`.
+report_disabled() {
+  local row=$'\n''([^|'$'\n'']+)(\|[^|'$'\n'']*){8,}\|[01]\|1'$'\n'
+  [[ $'\n'$1$'\n' =~ $row ]] || return 0
+  echo "KOI_PROBLEM [PGBOUNCER_DATABASE_DISABLED critical] PgBouncer turns the clients of the database" \
+    "${BASH_REMATCH[1]} away, because it is disabled"
+  echo "KOI_ADVICE when you are done, give ENABLE with that name on its console"
 }

@@ -177,7 +177,10 @@ class DisasterScenarios:
     def test_a_restart_and_a_drill_never_make_the_distant_node_master(self):
         writer = self.write_to(*MAIN)
         since = len(self.site["d"].said())
-        for words in (("restart", self.site.template), ("drill", "default", "--only", "failover", "--ready", "5m")):
+        for words in (
+            ("restart", self.site.template),
+            ("drill", "default", "--only", "failover", "--ready", "5m"),
+        ):
             done = self.site["a"].run("koi", *words, "--yes", *CONF, seconds=900)
             self.assertEqual(0, done.returncode, done.stdout)
             master = self.site.await_replicating()

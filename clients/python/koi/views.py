@@ -10,6 +10,8 @@ class Problem(TypedDict):
     node: str | None
     since: str | None
     next: str | None
+    code: str
+    notice: bool
 
 
 class Group(TypedDict):

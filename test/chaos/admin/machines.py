@@ -15,6 +15,7 @@ from harness.network import Network
 NAMES = "abc"
 LAN = "lan"
 VIP = "192.0.2.10"
+CLIENT = "192.0.2.100"
 UNUSED_ADDRESS = "192.0.2.77"
 DATA_DISK_SIZE = "4g"
 CLONE_NEWNS = 0x20000
@@ -126,7 +127,7 @@ class Site:
         cleanup.callback(run, "umount", "--lazy", self.folder)
         self.network = Network()
         cleanup.callback(self.network.remove)
-        self.network.connect("client", LAN, "192.0.2.100/24")
+        self.network.connect("client", LAN, f"{CLIENT}/24")
         self.client_namespace: str = self.network.machine("client")
         self.machines = [Machine(name, root, self.folder / name, self.network, disk) for name in NAMES]
         for machine in self.machines:

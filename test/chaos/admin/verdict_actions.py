@@ -1,4 +1,4 @@
-"""The faults of --verdict. They leave open connections alone."""
+"""The faults of --verdict. Most of them leave open connections alone."""
 
 import contextlib
 from collections.abc import Iterator, Sequence
@@ -7,7 +7,7 @@ from harness.debian import run as on_host
 
 from .checks import LOGIN_SECONDS, Violation
 from .deck import Action
-from .machines import VIP, Machine
+from .machines import CLIENT, VIP, Machine
 from .run import Run
 
 
@@ -66,6 +66,15 @@ def standbys_close_the_address(run: Run) -> None:
         run.watch()
 
 
+def master_loses_the_route(run: Run) -> None:
+    """The master has no route to the client."""
+    await_firewall_proofs(run)
+    machine = run.master
+    machine.run(f"ip route add blackhole {CLIENT}")
+    run.watch()
+    machine.run(f"ip route delete blackhole {CLIENT}")
+
+
 def drained_standbys(run: Run) -> None:
     """Both standbys are drained."""
     standbys = run.standbys
@@ -88,4 +97,4 @@ def broken_unit(run: Run) -> None:
 
 
 FIREWALLS = (firewall_on_master, firewall_on_standbys, master_admits_only_nodes, standbys_close_the_address)
-ACTIONS = [Action(perform) for perform in (*FIREWALLS, drained_standbys, broken_unit)]
+ACTIONS = [Action(perform) for perform in (*FIREWALLS, master_loses_the_route, drained_standbys, broken_unit)]

@@ -44,11 +44,15 @@ class Site(TwoSites, PostgresqlSite):
 
 
 class PostgresqlDisasterTest(DisasterScenarios, DefinitionCase):
-    missing = staticmethod(lambda: missing_for_postgresql() or (None if which("pgbouncer") else "needs pgbouncer"))
     new_site = Site
 
+    @staticmethod
+    def missing():
+        return missing_for_postgresql() or (None if which("pgbouncer") else "missing: pgbouncer")
+
     def definition(self):
-        networks = {'"10.9.0.0/24': '"10.9.9.0/24, 10.9.0.0/24', "10.9.0.": "10.9.1.", "198.51.100.": "10.9.2."}
+        networks = {'"10.9.0.0/24': '"10.9.9.0/24, 10.9.0.0/24'}
+        networks |= {"10.9.0.": "10.9.1.", "198.51.100.": "10.9.2."}
         return blocks("how-to/disaster-recovery.md", "1. Set it up", **networks)[0]
 
     def lost_writes(self, _rows):

@@ -357,6 +357,15 @@ class PoolersTest(ScriptsCase):
         variables = {"KOI_PROBE": "use", "KOI_PROBE_ADDRESS": "127.0.0.1", "KOI_TIMEOUT_MS": 30000}
         return self.template("probe", code, KOI_NODE="c", **variables)
 
+    def test_a_disabled_database_is_a_critical_problem(self) -> None:
+        self.start_template()
+        for command in ("DISABLE", "ENABLE"):
+            psql = ("psql", "-h", self.c.folder, "-p", self.port, "-U", "pgbouncer", "pgbouncer")
+            self.c.run(*map(str, psql), "-c", f"{command} app")
+            (self.c.folder / "lookup").write_text("1 0\n")
+            said = self.template("status")
+            self.assertEqual(command == "DISABLE", "of the database app away" in said, said)
+
     def test_clients_beyond_a_limit_are_a_critical_problem(self) -> None:
         self.start_template()
         self.probe()

@@ -96,6 +96,13 @@ class ProbeTest(BusyCase):
         self.a.sql("CREATE DATABASE shop CONNECTION LIMIT 0")
         self.a.await_checked(self.a, "POSTGRESQL_CLIENTS_LOCKED_OUT.*None of your databases")
 
+    def test_status_says_when_the_only_database_is_read_only(self) -> None:
+        self.form()
+        self.a.variables["KOI_FEATURE_LEVEL"] = "7"
+        self.a.sql("CREATE DATABASE shop")
+        self.a.sql("ALTER DATABASE shop SET default_transaction_read_only = on")
+        self.a.await_checked(self.a, "POSTGRESQL_CLIENTS_LOCKED_OUT.*None of your databases")
+
     def test_status_says_when_the_ldap_server_of_a_rule_does_not_answer(self) -> None:
         self.form()
         self.a.variables["KOI_FEATURE_LEVEL"] = "7"

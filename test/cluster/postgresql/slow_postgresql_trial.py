@@ -18,11 +18,14 @@ class TrialTest(ScriptsCase):
         for setting in ("work_mem=8MB", "shared_preload_libraries=pg_stat_statements", "wal_level=logical"):
             self.assertEqual("", self.validate(setting))
         self.assertFalse(calls.exists())
+        self.assertEqual("", self.validate("session_preload_libraries=auto_explain"))
         for setting, cause in (
             ("work_mem=8mb", 'invalid value for parameter "work_mem"'),
             ("autovacuum=perhaps", 'parameter "autovacuum" requires a Boolean value'),
             ("min_wal_size=2MB", "must be at least twice"),
             ("shared_preload_libraries=missing", 'could not access file "missing"'),
+            ("session_preload_libraries=auto_explian", 'could not access file "auto_explian"'),
+            ("local_preload_libraries=missing", "plugins/missing"),
             ("max_wal_senders=2", "max_wal_senders of 3 or more"),
             ("ssl=on", "server.crt"),
         ):

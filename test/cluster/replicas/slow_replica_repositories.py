@@ -111,7 +111,8 @@ class RepositoryScriptsTest(ScriptsCase):
     def test_a_plan_says_that_another_stanza_leaves_the_backups_behind(self) -> None:
         a = self.a
         self.assertNotIn("KOI_CAUTION", a.run("./validate", KOI_CHANGED="MAX_LAG"))
-        self.assertIn("KOI_CAUTION gets another stanza", a.run("./validate", KOI_CHANGED="STANZA", STANZA="mian"))
+        said = a.run("./validate", KOI_CHANGED="STANZA", STANZA="mian")
+        self.assertIn("KOI_CAUTION gets another stanza", said)
 
     def test_new_database_claims_no_empty_repository_while_another_has_the_real_one(self) -> None:
         a, b = self.a, self.b

@@ -74,6 +74,8 @@ class TrialTest(unittest.TestCase):
         self.expect(REJECTED, nft("counter", "drop").replace("inet site", "ip filter"))
         self.expect(REJECTED, nft(f"tcp sport {PORT} drop").replace("input", "output"))
         self.expect(REJECTED, nft('drop comment "message queue"'))
+        self.on("client", "ip neighbour flush all")
+        self.expect(REJECTED, nft(f"arp daddr ip {VIP} drop").replace("inet site", "arp site"))
         self.expect(IMPOSSIBLE, nft("ether saddr 02:00:00:00:00:09 drop"))
 
     def test_the_interface_is_that_of_the_address_and_not_that_of_the_route_to_the_client(self):
@@ -91,7 +93,7 @@ class TrialTest(unittest.TestCase):
     def test_rules_of_both_backends_of_iptables(self):
         require("iptables-nft", "iptables-legacy")
         for program in ("iptables-nft", "iptables-legacy"):
-            rule = f"{program} -F; {program} -A INPUT -p tcp -m conntrack --ctstate NEW -m comment --comment x"
+            rule = f"{program} -F; {program} -A INPUT -p tcp -m conntrack --ctstate NEW"
             self.expect(REJECTED, f"{rule} -m multiport --dports 80,{PORT} -j REJECT")
             self.expect(ADMITTED, f"{rule} -m multiport --dports 80,443 -j REJECT")
 

@@ -293,7 +293,9 @@ class TroubleCase(unittest.TestCase):
         self.run_on(NODES, f"{begin}; pkill -f 'drivers.*[-]-resident' || true")
         try:
             time.sleep(seconds)
-            self.assertIn(named, [problem["code"] for problem in self.status()["problems"]])
+            problems = {problem["code"]: problem["text"] for problem in self.status()["problems"]}
+            self.assertIn(named, problems)
+            self.assertNotIn("WRITES_BLOCKED", problems)
             self.assertEqual(before, self.master())
             self.assertEqual({"Promoted"}, {group["phase"] for group in self.status()["groups"]})
             self.assertLess(longest_wait(self.koi, began), WITHOUT_FAILOVER)

@@ -270,9 +270,8 @@ public final class ServiceKeys {
       probeKey(
               "probe_interval",
               new Time(Duration.ofSeconds(1), true),
-              "How often the other nodes of the group probe its master. `off` needs feature level"
-                  + " 6.")
-          .otherwise("only in drills")
+              "How often the other nodes of the group probe its master.")
+          .otherwise("[set by `defaults 2`](defaults.md), and otherwise only in drills")
           .comparing(o -> o.probing().interval());
 
   static final ServiceKey<Duration> PROBE_TIMEOUT =

@@ -86,7 +86,7 @@ class ServiceKeysTest {
         key.format().description() + (key.has(ServiceKey.Trait.REPEATABLE) ? "; repeatable" : "");
     String notes =
         (key.digest() == null ? " It may differ between nodes." : "")
-            + (key.level() >= FeatureLevel.SUSPENSION
+            + (key.level() > FeatureLevel.SUSPENSION
                 ? " It needs feature level " + key.level() + "."
                 : "");
     return "| `%s`%s | %s | %s | %s%s |\n"

@@ -61,6 +61,7 @@ public sealed interface Risk {
     int acknowledging = 0;
     LagLimit limit = set.lagLimit();
     boolean current = false;
+    boolean unknown = false;
     for (Replica node : nodes) {
       Condition condition = heard.standby(node, set.epoch());
       if (condition instanceof Condition.Usable) {
@@ -70,6 +71,7 @@ public sealed interface Risk {
         current |= limit != null && limit.master() != null && lag != null && lag <= limit.max();
       } else {
         risks.add(new StandbyUnusable(node.name(), condition));
+        unknown |= condition instanceof Condition.Pending && set.sync().standbys().contains(node);
         if (set.members().contains(node)) {
           missing.add(node.name());
         }
@@ -77,7 +79,9 @@ public sealed interface Risk {
     }
     ReplicaReport master = heard.report(set.master());
     int wanted = master == null ? Math.max(1, set.sync().count()) : master.policy().syncReplicas();
-    if (acknowledging < set.sync().count()) {
+    // If the master has no position either, the fault is the script's, and writes may well go on.
+    boolean undecided = unknown && master != null && master.position() == null;
+    if (acknowledging < set.sync().count() && !undecided) {
       ZoneStandbys zones = ZoneStandbys.of(set.master(), heard);
       risks.add(
           zones != null && zones.lacksRequiredStandby(set.epoch())

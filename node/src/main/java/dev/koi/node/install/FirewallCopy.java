@@ -11,7 +11,10 @@ import dev.koi.services.CommandOutput;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
+import java.net.SocketException;
+import java.nio.channels.DatagramChannel;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,6 +32,7 @@ public final class FirewallCopy implements Firewall, AutoCloseable {
 
   private static final String SCRIPT = "firewall-trial.sh";
   private static final int REJECTED = 10;
+  private static final int DISCARD_PORT = 9;
 
   /** A result also depends on routes, which the digest leaves out. */
   private static final Duration KEEP_PASS = Duration.ofMinutes(5);
@@ -139,8 +143,23 @@ public final class FirewallCopy implements Firewall, AutoCloseable {
     return parsed.isLoopbackAddress() || NetworkInterface.getByInetAddress(parsed) != null;
   }
 
+  /** Connecting a datagram socket looks the route up, and sends nothing. */
+  private static boolean hasRoute(String client) throws IOException {
+    try (DatagramChannel channel = DatagramChannel.open()) {
+      try {
+        channel.connect(new InetSocketAddress(InetAddress.ofLiteral(client), DISCARD_PORT));
+        return true;
+      } catch (SocketException _) {
+        return false;
+      }
+    }
+  }
+
   /** A rejection is always tried again, so that three failures are three trials. */
   private boolean admits(ClientPath path, Call call) throws IOException {
+    if (call.checksRoutes() && !hasRoute(path.client())) {
+      return false;
+    }
     String rules = digest.get();
     if (!rules.equals(triedDigest) || System.nanoTime() - triedAt > KEEP_PASS.toNanos()) {
       triedDigest = rules;

@@ -16,13 +16,15 @@ public interface Firewall {
    * @param addresses at which to look for them; empty for any of this node's
    * @param devices the interface of each address that names one
    * @param nodes the addresses that are no clients
+   * @param checksRoutes false on a standby that gets routes when it is promoted
    */
   record Call(
       List<ClientPath> known,
       Set<Integer> ports,
       Set<String> addresses,
       Map<String, String> devices,
-      Set<String> nodes) {}
+      Set<String> nodes,
+      boolean checksRoutes) {}
 
   /**
    * What came of it.

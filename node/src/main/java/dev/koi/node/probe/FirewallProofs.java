@@ -109,8 +109,10 @@ final class FirewallProofs {
             .map(each -> Leftover.named(each).key())
             .collect(Collectors.toSet());
     Map<String, String> devices = new HashMap<>();
+    boolean checksRoutes = true;
     for (ProbeCall.Service each : probes.services(group)) {
       if (each.options().type() instanceof ServiceType.Vip vip) {
+        checksRoutes &= master || vip.routes().isEmpty();
         vip.addresses().stream()
             .filter(address -> address.device() != null)
             .forEach(
@@ -119,7 +121,12 @@ final class FirewallProofs {
     }
     var call =
         new Firewall.Call(
-            one.clients.paths(), master ? ports : Set.of(), addresses, devices, nodes);
+            one.clients.paths(),
+            master ? ports : Set.of(),
+            addresses,
+            devices,
+            nodes,
+            checksRoutes);
     one.running = true;
     jobs.<Firewall.Trial>run(
         tickets.getAsLong(),
@@ -137,7 +144,7 @@ final class FirewallProofs {
     if (trial.untried() != null) {
       one.proof.unprovable(trial.untried(), AFTER_NO_TRIAL, now);
     } else if (known.isEmpty() && !trial.rejected().isEmpty()) {
-      one.proof.unprovable("a copy of its rules rejects clients that are connected", PERIOD, now);
+      one.proof.unprovable("the trial rejects clients that are connected", PERIOD, now);
     } else {
       RecentClients.lockedOut(known, trial.rejected())
           .ifPresentOrElse(
@@ -147,7 +154,8 @@ final class FirewallProofs {
 
   private static String words(ClientPath path) {
     String address = path.address().isEmpty() ? "" : " of " + path.address();
-    return "it rejects %s at port %d%s".formatted(path.client(), path.port(), address);
+    return "a rule or a route keeps %s from port %d%s"
+        .formatted(path.client(), path.port(), address);
   }
 
   /** A group without clients has none, and a first client does not end OK until it is tried. */

@@ -95,11 +95,13 @@ final class ProofViews {
     } else if (evidence.kind() == Evidence.Kind.START) {
       next = "see the log there, and correct that before koinode or the machine restarts";
     } else if (evidence.kind() == Evidence.Kind.STANDBY) {
-      next = "check the firewall and the server on " + evidence.subject();
+      next = "check the firewall on " + evidence.subject() + ", and the server's log there";
     } else if (evidence.kind() == Evidence.Kind.FIREWALL) {
       next =
-          "open that port there; if it is meant to be closed on all nodes, a handover of the"
-              + " master's koinode forgets those clients";
+          "correct the firewall or the routes there; if the port is meant to be closed, a handover"
+              + " of the master's koinode forgets those clients";
+    } else if (evidence.kind() == Evidence.Kind.SUCCESSOR && gap.state() == State.FAILED) {
+      next = "correct that; koi repeats the check by itself";
     } else {
       next = "see the log there; koi repeats the check by itself";
     }
@@ -114,7 +116,7 @@ final class ProofViews {
       case POOLER -> "the pooler of " + group + " on " + subject + " serves a new client";
       case SUCCESSOR -> "it could take over " + group;
       case STANDBY -> "the standby " + subject + " of " + group + " accepts a new client";
-      case FIREWALL -> "its firewall admits the recent clients of " + group;
+      case FIREWALL -> "its firewall and routes admit the recent clients of " + group;
       case GUARDS -> "its guards can arm, and start a program";
       case START -> "its koinode would start again";
       case CHECKS -> "its periodic checks run in time";

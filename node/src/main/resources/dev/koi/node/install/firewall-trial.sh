@@ -11,6 +11,7 @@
 set -u -o pipefail
 export LC_ALL=C PATH=$PATH:/usr/sbin:/sbin
 REJECTED=10
+BEYOND_A_COPY='[[:space:]](queue|ipsec|ether saddr|NFQUEUE|--mac-source|-m policy)[[:space:]]'
 
 fail() {
   printf '%s\n' "$*" >&2
@@ -52,6 +53,7 @@ copy_rules() {
     [[ $name ]] || continue
     table=$(nft -s list table "$family" "$name" 2>&1) || return
     if [[ $table == *'managed by iptables-nft'* || $table == *' xt '* ]]; then
+      [[ $family == ip* ]] || return
       table=$("${family}tables-nft-save" -t "$name" 2>&1) && [[ $table != *incompatible* ]] || return
     else
       in_copy nft delete table "$family" "$name" # iptables may have restored a part of it
@@ -62,8 +64,12 @@ copy_rules() {
 
 # Rules may name any of the machine's interfaces.
 connect_namespaces() {
-  local name number=0 flags=
+  local name number=0 flags='' neighbour="neighbour add $address lladdr 02:00:00:00:00:01 dev client"
   [[ $client != *:* ]] || flags=nodad
+  if [[ $on_link && $client != *:* ]]; then # the rules for ARP count too
+    neighbour=
+    in_copy sh -c 'cd /proc/sys/net/ipv4/conf && echo 0 | tee all/arp_ignore default/arp_ignore' >/dev/null
+  fi
   in_copy ip link add name "$device" address 02:00:00:00:00:01 type veth \
     peer name client address 02:00:00:00:00:02 netns "$origin" || return
   for name in $(ip -br link | sed 's/[@ ].*//'); do
@@ -82,7 +88,7 @@ END
 link set client up
 address add $client dev client $flags
 route add $address dev client
-neighbour add $address lladdr 02:00:00:00:00:01 dev client
+$neighbour
 END
 } 2>/dev/null
 
@@ -120,11 +126,11 @@ try() {
   route=$(ip -o route get "$client" 2>&-) || fail "this node has no route to the client $client"
   [[ $route != local* ]] || exit 0
   [[ $route =~ \ dev\ ([^ ]+).*\ src\ ([^ ]+) ]] || fail "the route to the client $client has no source"
-  device='' routed=${BASH_REMATCH[1]} address=${address:-${BASH_REMATCH[2]}}
-  [[ -z $2 ]] || device=${4:-$(link_of "$2")}
-  device=${device:-$routed}
+  on_link='' routed=${BASH_REMATCH[1]} address=${address:-${BASH_REMATCH[2]}}
+  [[ -z $2 ]] || on_link=${4:-$(link_of "$2")}
+  device=${on_link:-$routed}
   all=$(rules) || fail "koinode may not read the rules"
-  if grep -Eq '\<(queue|ipsec)\>|ether saddr|NFQUEUE|--mac-source|-m policy' < <(sed 's/"[^"]*"//g' <<<"$all"); then
+  if [[ $(tr '\n' ' ' <<<"$all" | sed 's/"[^"]*"//g') =~ $BEYOND_A_COPY ]]; then
     fail "the rules depend on a queue, IPsec or a hardware address"
   fi
   { new_namespace && copy=$opened && new_namespace && origin=$opened; } ||

@@ -32,6 +32,9 @@ public final class Trial implements AutoCloseable {
   private static final Pattern RULE =
       Pattern.compile("CONTEXT:  line (\\d+) of configuration file");
 
+  private static final List<String> SESSION_LIBRARIES =
+      List.of("session_preload_libraries", "local_preload_libraries");
+
   private final Instance pg;
   private final List<String> rules;
   private final Path folder;
@@ -55,9 +58,14 @@ public final class Trial implements AutoCloseable {
     Segments segments = data.isUsable() ? data.control().segments() : Segments.DEFAULT;
     boolean testsInitdb =
         !data.isUsable() || pg.call().changes("LOCALE", "ENCODING", "CHECKSUMS", "POSTGRES");
-    if (testsInitdb || !startsWithoutCatalogs(segments)) {
+    boolean testsSession =
+        SESSION_LIBRARIES.stream().anyMatch(name -> SettingsRules.mayChange(pg.call(), name));
+    if (testsInitdb || testsSession || !startsWithoutCatalogs(segments)) {
       initdb(segments);
       requireUsableValues(_ -> true);
+      if (testsSession || !data.isUsable()) {
+        requireSession();
+      }
       start(folder.resolve("log"), relativeTlsFiles());
     }
   }
@@ -95,6 +103,26 @@ public final class Trial implements AutoCloseable {
       if (inQuestion.test(name) && Text.number(name, ask(name)) < 3) {
         throw new Failure("settings: replication and koi's checks need " + name + " of 3 or more.");
       }
+    }
+  }
+
+  /** A server starts without these libraries, and then ends every new session. */
+  private void requireSession() {
+    if (SESSION_LIBRARIES.stream().allMatch(name -> ask(name).isEmpty())) {
+      return;
+    }
+    Command single = new Command(pg.call(), pg.postgres(), "--single", "-D", directory);
+    List<String> settings = new ArrayList<>(settings());
+    settings.addAll(
+        List.of(
+            "data_directory=" + directory,
+            "huge_pages=off",
+            "lc_messages=C",
+            "log_destination=stderr"));
+    settings.forEach(each -> single.add("-c", each));
+    Command.Result result = single.add("postgres").without("PGOPTIONS").input("").run();
+    if (!result.ok()) {
+      throw refusal(result.errors());
     }
   }
 

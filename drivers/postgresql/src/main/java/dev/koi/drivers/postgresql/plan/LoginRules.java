@@ -28,8 +28,9 @@ public final class LoginRules {
       findings.add(
           Finding.problem(
               LOCKED_OUT,
-              "None of your databases accepts a login",
-              "undo ALLOW_CONNECTIONS false or CONNECTION LIMIT 0 with ALTER DATABASE"));
+              "None of your databases accepts a login and a write",
+              "undo ALLOW_CONNECTIONS false, CONNECTION LIMIT 0 or default_transaction_read_only"
+                  + " with ALTER DATABASE; to keep it read-only, set that for its roles instead"));
     }
     List<String> clients = ofKind("rejected ", rows);
     if (!clients.isEmpty()) {

@@ -29,7 +29,7 @@ class LoginRulesTest {
   void closedDatabasesAndRejectedClientsAreNamed() {
     assertThat(found("", "rejected app to x", "rejected other to y", "closed"))
         .containsExactly(
-            "None of your databases accepts a login",
+            "None of your databases accepts a login and a write",
             "pg_hba.conf on a rejects a client that is still connected: the user app to x, and 1"
                 + " more");
   }
