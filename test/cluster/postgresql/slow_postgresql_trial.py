@@ -29,7 +29,9 @@ class TrialTest(ScriptsCase):
             ("max_wal_senders=2", "max_wal_senders of 3 or more"),
             ("ssl=on", "server.crt"),
         ):
-            self.assertIn(cause, self.validate(setting, code=1))
+            said = self.validate(setting, code=1)
+            self.assertIn(cause, said)
+            self.assertNotIn("checkpoint", said)
         self.assertIn("nowhere", self.a.run("./validate", code=1, LOCALE="nowhere", KOI_CHANGED="LOCALE"))
         (self.a.service / "pg_hba.conf").write_text("host all all 10.0.0.0/8 scram\n")
         said = self.a.run("./validate", code=1, KOI_CHANGED="pg_hba.conf")

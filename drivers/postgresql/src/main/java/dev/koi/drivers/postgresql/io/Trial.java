@@ -118,7 +118,8 @@ public final class Trial implements AutoCloseable {
             "data_directory=" + directory,
             "huge_pages=off",
             "lc_messages=C",
-            "log_destination=stderr"));
+            "log_destination=stderr",
+            "log_checkpoints=off"));
     settings.forEach(each -> single.add("-c", each));
     Command.Result result = single.add("postgres").without("PGOPTIONS").input("").run();
     if (!result.ok()) {
