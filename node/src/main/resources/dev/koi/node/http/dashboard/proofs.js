@@ -49,7 +49,7 @@ export function showEvidence(status) {
   const all = status.evidence ?? [];
   const proven = all.filter((each) => each.state === "proven").length;
   byId("evidence-section").hidden = all.length === 0;
-  setText(byId("evidence-title"), `Proofs: ${proven} of ${all.length} are made`);
+  setText(byId("evidence-title"), `Proofs: ${proven} of ${all.length} have passed`);
   const items = all.map((each) => ({
     node: each.node ?? "–",
     text: each.why ? `${each.claim}: ${each.why}` : each.claim,
