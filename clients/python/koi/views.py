@@ -59,7 +59,7 @@ class Status(TypedDict):
     problems: list[Problem]
     groups: list[Group]
     nodes: list[Node]
-    evidence: list[Evidence]  # missing from a daemon up to 0.5.0
+    evidence: list[Evidence] | None  # None without a leader; a daemon up to 0.5.0 leaves it out
 
 
 class Event(TypedDict):

@@ -34,13 +34,16 @@ class StatusMonitor(threading.Thread):
             self.samples.append(Sample(time.monotonic(), verdict, bool(status and awaits_proofs(status))))
 
     def stop(self) -> None:
+        has_failed = not (self.is_alive() or self._stopping.is_set())
         self._stopping.set()
         self.join()
+        if has_failed:
+            raise RuntimeError(f"the monitor of {self.machine.name} has ended early, so verdicts are missing")
 
 
 def awaits_proofs(status: Status) -> bool:
     codes = {each["code"] for each in status["problems"] if not each["notice"]}
-    states = {each["state"] for each in status.get("evidence", [])}
+    states = {each["state"] for each in status.get("evidence") or []}
     return codes == {"PROOF_MISSING"} and not states & {"failed", "old"}
 
 

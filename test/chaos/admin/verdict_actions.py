@@ -43,7 +43,7 @@ def await_firewall_proofs(run: Run) -> None:
 
     def has_all() -> bool:
         status = run.monitors[0].latest
-        proofs = status["evidence"] if status else []
+        proofs = (status["evidence"] if status else None) or []
         proven = [each for each in proofs if each["kind"] == "firewall" and each["state"] == "proven"]
         return len(proven) == len(run.site.machines)
 

@@ -63,11 +63,18 @@ class AdminChaosTest(unittest.TestCase):
         output = self.finish(self.start("--database", "redis", "--only", "power-master,full-disk,move"), 0)
         self.assertRegex(output, r"PASSED: seed 1: \d+ steps with all 3 actions, [1-9]\d* probes")
 
-    def test_the_verdict_is_true_and_its_advice_harmless_with_each_database(self):
-        for options in (("postgresql", "--advice"), ("mariadb", "--advice"), ("redis",)):
-            with self.subTest(options[0]):
-                output = self.finish(self.start("--verdict", "--minutes", "0", "--database", *options), 0)
-                self.assertRegex(output, r"PASSED: seed 1: .* writes(, [1-9]\d* advised commands)?\n")
+    def judge_verdict(self, *options):
+        output = self.finish(self.start("--verdict", "--minutes", "0", "--database", *options), 0)
+        self.assertRegex(output, r"PASSED: seed 1: .* writes(, [1-9]\d* advised commands)?\n")
+
+    def test_the_verdict_is_true_and_its_advice_harmless_with_postgresql(self):
+        self.judge_verdict("postgresql", "--advice")
+
+    def test_the_verdict_is_true_and_its_advice_harmless_with_mariadb(self):
+        self.judge_verdict("mariadb", "--advice")
+
+    def test_the_verdict_is_true_with_redis(self):
+        self.judge_verdict("redis")
 
     def test_roll_outs_pass_with_each_database(self):
         for database in ("postgresql", "redis"):
