@@ -14,7 +14,8 @@ COMMANDS = ("cut -n 1", "failover -n 1", "garbage -n 1 --seconds 1 --rate 2000",
             "idle --rest 0 --seconds 1", "connections -n 1 --rest 0 --seconds 1",
             "groups --only groups --groups 6 -n 1 --rest 1 --seconds 1", "kv --koi -n 1 --rounds 1",
             "postgresql -n 1", "rollout --nodes 4 --groups 3 -n 1", "vip -n 1",
-            "probes --rest 0 --seconds 1", "witness --clusters 2 --rest 0", "bgp -n 1",
+            "probes --rest 0 --seconds 1", "probes --baseline --rest 0 --seconds 1",
+            "witness --clusters 2 --rest 0", "bgp -n 1",
             "zones -n 1 --only postgresql", "containers -n 1")
 
 
