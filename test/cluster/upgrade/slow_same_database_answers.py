@@ -214,6 +214,8 @@ class Cluster(BackupCase):
         self.eventually(lambda: self.site["a"].koi("move", "default", "a").returncode == 0, "a", PATIENCE)
         self.eventually(lambda: self.site.acknowledging("a") == 1, "b follows a", PATIENCE)
         self.await_verdict("DEGRADED")
+        read = "the new master has read the repository"
+        self.eventually(lambda: self.group()["replication"].get("lastBackupMillis"), read, 2 * PATIENCE)
         yield from self.ask_each("one lost", ONE_LOST)
         self.site.power_off("b")
         self.await_verdict("NO QUORUM")
