@@ -11,8 +11,12 @@ import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.replication.OtherZone;
 import dev.koi.core.service.BackupSchedule;
+import dev.koi.core.service.DatabaseDriver;
+import dev.koi.core.service.Dependencies;
+import dev.koi.core.service.Dependency;
 import dev.koi.core.service.Probing;
 import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServicePlace;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.service.StandbyOf;
@@ -77,7 +81,8 @@ final class ServiceConfParser {
             standbyOf(),
             get(ServiceKeys.ON_FAILURE).equals("rank"),
             probing(),
-            find(ServiceKeys.SUSPEND));
+            find(ServiceKeys.SUSPEND),
+            dependencies());
     var _ = get(ServiceKeys.ACCEPT_UNFENCED); // Only the check of a change uses the value.
     checkCombinations(options);
     if (options.ranksOnly()) {
@@ -355,6 +360,26 @@ final class ServiceConfParser {
     return group == null ? null : new StandbyOf(group, maxLag);
   }
 
+  private Dependencies dependencies() {
+    List<Dependency> after =
+        distinctValues(ServiceKeys.AFTER, Dependency::parse, each -> each.place().toString());
+    ServicePlace used = find(ServiceKeys.USES);
+    DatabaseDriver driver = find(ServiceKeys.DATABASE_DRIVER);
+    Map<String, String> values = section(ServiceKeys.DATABASE_LOGIN);
+    if (!entries.containsKey("uses")) {
+      refuse("database_driver", "it needs 'uses SERVICE'");
+    } else if (values.isEmpty() || after.isEmpty()) {
+      refuse("uses", "it works only in the cluster definition; apply that with `koi apply`");
+    } else if (used != null) {
+      try {
+        return new Dependencies(after, LoginSection.read(used, values, driver));
+      } catch (IllegalArgumentException e) {
+        refuse("database_login", String.valueOf(e.getMessage()));
+      }
+    }
+    return new Dependencies(after, null);
+  }
+
   private List<Leftover> leftovers() {
     return parsed.entries().stream()
         .filter(entry -> entry.key().equals("leftover"))
@@ -376,7 +401,9 @@ final class ServiceConfParser {
       refuse("settings", "only scripts can apply them, and the type is " + type.word());
     }
     if (options.replication() != null) {
-      refuse("standby_of", "a replicated service cannot depend on another one; remove this line");
+      for (String key : List.of("standby_of", "after", "uses")) {
+        refuse(key, "a replicated service cannot depend on another one; remove this line");
+      }
     }
     if (type instanceof ServiceType.Vip) {
       refuse("user", "only root can add an address; remove this line");
@@ -390,8 +417,7 @@ final class ServiceConfParser {
         refuse("role", "links are checked on every node; remove this line");
       }
     }
-    if (Boolean.TRUE.equals(options.suspend())
-        && (type instanceof ServiceType.Systemd || type instanceof ServiceType.Ocf)) {
+    if (Boolean.TRUE.equals(options.suspend()) && type instanceof ServiceType.Ocf) {
       refuse("suspend", "koi cannot freeze what type " + type.word() + " starts; remove this line");
     }
     if (type instanceof ServiceType.Systemd) {

@@ -16,11 +16,15 @@ import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.replication.OtherZone;
 import dev.koi.core.service.BackupSchedule;
+import dev.koi.core.service.DatabaseDriver;
+import dev.koi.core.service.DatabaseLogin;
+import dev.koi.core.service.Dependency;
 import dev.koi.core.service.DrillFault;
 import dev.koi.core.service.DrillWindow;
 import dev.koi.core.service.Probing;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceOptions.Replicated;
+import dev.koi.core.service.ServicePlace;
 import dev.koi.core.service.ServiceType.Link;
 import dev.koi.core.service.ServiceType.Ocf;
 import dev.koi.core.service.ServiceType.Run;
@@ -177,6 +181,38 @@ public final class ServiceKeys {
           .with(PLAIN_ADDRESS)
           .comparing(inside(ServiceOptions::standbyOf, StandbyOf::maxLag));
 
+  static final ServiceKey<Dependency> AFTER =
+      key(
+              "after",
+              new Text<>("service", Dependency::parse),
+              "It starts only once that service of another group is usable, and is never stopped"
+                  + " for its sake. Write `GROUP/SERVICE` if the name is not unique, and outside"
+                  + " the cluster definition.")
+          .with(REPEATABLE, PLAIN_ADDRESS, COMMON_WORD)
+          .since(FeatureLevel.DEPENDENCIES)
+          .comparing(o -> unless(List.of(), o.dependencies().after()));
+  static final ServiceKey<ServicePlace> USES =
+      key(
+              "uses",
+              new Text<>("service", ServicePlace::parse),
+              "It starts after that database or pooler, and gets `DATABASE_URL` for the database"
+                  + " that is declared there.")
+          .with(COMMON_WORD)
+          .since(FeatureLevel.DEPENDENCIES)
+          .comparing(o -> o.dependencies().login());
+  static final ServiceKey<DatabaseDriver> DATABASE_DRIVER =
+      key(
+              "database_driver",
+              new Text<>("`libpq`, `lib/pq`, `jdbc`, `mariadb`, `plain`", DatabaseDriver::parse),
+              "The library that reads `DATABASE_URL`.")
+          .otherwise("`libpq`; `mariadb` for MariaDB")
+          .with(COMMON_WORD)
+          .since(FeatureLevel.DEPENDENCIES)
+          .comparing(inside(o -> o.dependencies().login(), DatabaseLogin::driver));
+  static final ServiceKey<Map<String, String>> DATABASE_LOGIN =
+      key("database_login", PARAMETERS, "koi sets this for `uses`.")
+          .with(COMMON_WORD)
+          .since(FeatureLevel.DEPENDENCIES);
   static final ServiceKey<Boolean> REPLICATED =
       key(
               "replicated",

@@ -88,7 +88,8 @@ final class SimService {
     return new ServiceOptions(
         plain.type(), plain.user(), plain.environment(), plain.role(), plain.timeouts(),
         plain.statusInterval(), plain.fall(), plain.rise(), plain.replication(), plain.leftovers(),
-        Map.of("koi.tls", "offer"), plain.standbyOf(), plain.ranksOnly(), plain.probing(), null);
+        Map.of("koi.tls", "offer"), plain.standbyOf(), plain.ranksOnly(), plain.probing(), null,
+        plain.dependencies());
   }
 
   private static ServiceOptions suspendable(ServiceOptions plain, Shape.Suspendable kind) {
@@ -109,7 +110,8 @@ final class SimService {
         plain.standbyOf(),
         plain.ranksOnly(),
         plain.probing(),
-        kind == Shape.Suspendable.DECLARED ? Boolean.TRUE : null);
+        kind == Shape.Suspendable.DECLARED ? Boolean.TRUE : null,
+        plain.dependencies());
   }
 
   private static ServiceOptions options(Shape.Replication replication) {

@@ -117,6 +117,12 @@ public final class FeatureLevel {
   /** The verdict OK needs recent proofs, which every node of this level gives. */
   public static final int PROOFS = 7;
 
+  /** A service may start after one of another group, and a database may declare its owner. */
+  public static final int DEPENDENCIES = 7;
+
+  /** A unit and a group of class fence may be suspended. */
+  public static final int WIDER_SUSPENSION = 7;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 7;
 

@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param ranksOnly {@code on_failure rank}: a failing status only ranks the node lower
  * @param probing how other nodes use it as a client does
  * @param suspend whether its group may be suspended; null: by its type
+ * @param dependencies the services of other groups that it starts after
  */
 public record ServiceOptions(
     ServiceType type,
@@ -43,7 +44,8 @@ public record ServiceOptions(
     @Nullable StandbyOf standbyOf,
     boolean ranksOnly,
     Probing probing,
-    @Nullable Boolean suspend) {
+    @Nullable Boolean suspend,
+    Dependencies dependencies) {
 
   /** The script that prepares a planned move. A service declares it by giving it a time-out. */
   public static final String PREPARE = "prepare";
@@ -198,7 +200,8 @@ public record ServiceOptions(
         null,
         false,
         Probing.DEFAULT,
-        null);
+        null,
+        Dependencies.NONE);
   }
 
   /**
@@ -229,7 +232,9 @@ public record ServiceOptions(
   public boolean mayBeFrozen() {
     return Boolean.TRUE.equals(suspend)
         && !isDatabase()
-        && (type instanceof ServiceType.Scripts || type instanceof ServiceType.Run);
+        && (type instanceof ServiceType.Scripts
+            || type instanceof ServiceType.Run
+            || type instanceof ServiceType.Systemd);
   }
 
   /** See {@link Replicated#database}. */
@@ -271,7 +276,8 @@ public record ServiceOptions(
         standbyOf,
         ranksOnly,
         probing,
-        suspend);
+        suspend,
+        dependencies);
   }
 
   /** The same with other replication settings. */
@@ -291,6 +297,7 @@ public record ServiceOptions(
         standbyOf,
         ranksOnly,
         probing,
-        suspend);
+        suspend,
+        dependencies);
   }
 }

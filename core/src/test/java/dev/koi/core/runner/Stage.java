@@ -4,6 +4,7 @@ import dev.koi.core.lease.Goal;
 import dev.koi.core.message.Action;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.service.Dependencies;
 import dev.koi.core.service.Probing;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
@@ -87,7 +88,7 @@ final class Stage {
   static ServiceOptions ranking(int fall, int rise) {
     return new ServiceOptions(
         new ServiceType.Scripts(), null, Map.of(), null, Map.of(), null, fall, rise, null, List.of(),
-        Map.of(), null, true, Probing.DEFAULT, null);
+        Map.of(), null, true, Probing.DEFAULT, null, Dependencies.NONE);
   }
 
   static ServiceSpec spec(
