@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "systemctl.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
@@ -79,10 +80,25 @@ bool is_down(const struct unit *unit) {
   return strcmp(unit->active, "inactive") == 0 || strcmp(unit->active, "failed") == 0;
 }
 
+bool is_kind(const struct unit *unit, const char *suffix) {
+  const char *dot = strrchr(unit->name, '.');
+  return dot != NULL && strcmp(dot, suffix) == 0;
+}
+
+const char *plain_name(const char *unit) {
+  static char name[3 * UNIT_NAME_SIZE];
+  size_t length = 0;
+  for (const unsigned char *c = (const unsigned char *) unit; *c != 0 && length + 4 <= sizeof name; c++) {
+    length += (size_t) sprintf(name + length, isalnum(*c) || *c == '.' ? "%c" : "_%02x", *c);
+  }
+  name[length] = 0;
+  return name;
+}
+
 int show_unit(struct unit *unit) {
   char *properties = "--property=LoadState,ActiveState,SubState,Result,Type,UnitFileState,FreezerState,"
       "ControlGroup,MainPID,ControlPID,NRestarts,InactiveExitTimestampMonotonic,TriggeredBy,Triggers,"
-      "ConsistsOf,Id,Persistent,ExecMainCode,ExecMainStatus";
+      "ConsistsOf,Id,Persistent,ExecMainCode,ExecMainStatus,EnvironmentFiles";
   int ends[2];
   must(pipe2(ends, O_CLOEXEC), "make a pipe");
   pid_t child = spawn((char *[]){"systemctl", "show", properties, "--", unit->name, NULL}, ends[1]);
@@ -91,6 +107,7 @@ int show_unit(struct unit *unit) {
   close(ends[0]);
   copy_property("Id", unit->id, sizeof unit->id);
   unit->persistent = strncmp(property("Persistent"), "yes", 3) == 0;
+  unit->has_login = strstr(shown, "\nEnvironmentFiles=" LOGINS "/") != NULL;
   copy_property("LoadState", unit->load, sizeof unit->load);
   copy_property("ActiveState", unit->active, sizeof unit->active);
   copy_property("SubState", unit->sub, sizeof unit->sub);

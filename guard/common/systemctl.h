@@ -8,6 +8,8 @@
 
 enum { MAX_RELATED = 64, UNIT_NAME_SIZE = 256, NO_SYSTEMCTL = 127 };
 
+#define LOGINS "/run/koi-logins"
+
 enum relation {
   SELF,
   TRIGGER,   /* a socket, timer or path unit that would start it again */
@@ -19,6 +21,7 @@ struct unit {
   char name[UNIT_NAME_SIZE];
   char id[UNIT_NAME_SIZE]; /* its real name, if the other is an alias */
   bool persistent;         /* a timer with Persistent=true */
+  bool has_login;          /* koi's drop-in names a file in LOGINS */
   enum relation relation;
   char load[32], active[32], sub[32], result[32], type[32], file_state[32], freezer[32], cgroup[1024];
   pid_t main;    /* 0: none */
@@ -36,6 +39,11 @@ struct units { size_t count; struct unit items[MAX_RELATED]; };
 extern void (*while_waiting)(void);
 
 bool is_down(const struct unit *unit);
+bool is_kind(const struct unit *unit, const char *suffix);
+
+/* A unit's name without what a pattern or a slice's name would interpret, as in UnitBlock.java. It is valid
+   until the next call. */
+const char *plain_name(const char *unit);
 
 /* These return the exit code of systemctl, or NO_SYSTEMCTL. */
 int show_unit(struct unit *unit);

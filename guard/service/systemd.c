@@ -3,6 +3,7 @@
  */
 #define _GNU_SOURCE
 #include <inttypes.h>
+#include <poll.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -13,10 +14,13 @@
 #include "../common/systemctl.h"
 #include "timer_stamps.h"
 #include "types.h"
+#include "unit_login.h"
 
 /* With a short RestartSec= a check seldom sees the pause between two runs. So a unit also fails its checks
    during the first seconds of a run, once systemd has restarted it this often. */
 enum { LOOP_RESTARTS = 3, LOOP_SECONDS = 10 };
+
+#define DROP_IN_WAIT (15 * SECOND)
 
 static struct units units;
 
@@ -85,9 +89,33 @@ static int unit_state(const char *name, bool expected) {
   return STATE_STOPPED;
 }
 
+static bool lacks_login(void) {
+  const struct unit *end = units.items + units.count;
+  for (const struct unit *unit = units.items; has_login() && unit < end; unit++) {
+    if (is_kind(unit, ".service") && strcmp(unit->load, "loaded") == 0 && !unit->has_login) return true;
+  }
+  return false;
+}
+
+/* The daemon writes the drop-ins in the background. Returns whether systemd has answered. */
+static bool await_drop_ins(const char *name, uint64_t timeout) {
+  uint64_t end = read_clock(CLOCK_MONOTONIC) + (timeout / 2 < DROP_IN_WAIT ? timeout / 2 : DROP_IN_WAIT);
+  while (show_related(name, &units) == 0) {
+    if (!lacks_login() || read_clock(CLOCK_MONOTONIC) >= end) return true;
+    poll(NULL, 0, 100);
+  }
+  return false;
+}
+
 /* The enabled triggers come first: `stop` has stopped them, and the unit may need its socket. */
-static int start_with_triggers(const char *name) {
-  bool down = show_related(name, &units) == 0 && is_down(units.items);
+static int start_with_triggers(const char *name, uint64_t timeout) {
+  if (!write_login(name)) return 1;
+  bool down = await_drop_ins(name, timeout) && is_down(units.items);
+  if (lacks_login()) {
+    fprintf(stderr, "unit %s would not get DATABASE_URL, because koi's drop-in is not in force; see"
+        " `systemctl cat %s`\n", name, name);
+    return 1;
+  }
   exchange_stamps(&units, true);
   for (const struct unit *unit = units.items; down && unit < units.items + units.count; unit++) {
     bool wanted = unit->relation == TRIGGER && is_down(unit) && strncmp(unit->file_state, "enabled", 7) == 0;
@@ -110,6 +138,7 @@ static void permit(const char *name, const char *role) {
 static int check_unit(const char *name, const char *role, bool expected) {
   int state = unit_state(name, expected);
   exchange_stamps(&units, false);
+  if (has_login()) write_login(name); /* for a start by hand, as in maintenance */
   const char *active = units.items[0].active;
   if (role != NULL && strcmp(active, "active") == 0) permit(name, role);
   return state;
@@ -120,7 +149,7 @@ int control_unit(const struct request *r) {
   if (role == NULL) revoke_unit(name);
   if (strcmp(r->verb, "start") == 0) {
     if (role != NULL) permit(name, role);
-    return start_with_triggers(name);
+    return start_with_triggers(name, r->timeout);
   }
   if (strcmp(r->verb, "stop") != 0) return check_unit(name, role, strcmp(r->verb, "monitor") == 0);
   int shown = show_related(name, &units), code = await_stop(begin_stop(&units));

@@ -21,6 +21,10 @@ single_line_variables() {
   for name in "${!CONTAINER_ENV_@}"; do
     [[ ${!name} == *[$'\n\r']* ]] || printf '%s=%s\n' "${name#CONTAINER_ENV_}" "${!name}"
   done
+  [[ -n ${KOI_LOGIN:-} ]] || return 0
+  for name in DATABASE_URL DATABASE_CA_FILE; do
+    [[ -z ${!name:-} ]] || printf '%s=%s\n' "$name" "${!name}"
+  done
 }
 
 # set_arguments FILES: sets `arguments` and `command`. FILES is the folder with the service's files.
@@ -48,6 +52,9 @@ set_arguments() {
     [[ $value == /* ]] || value=$1/${value%:ro}:ro,z
     arguments+=("--volume=$value")
   done < <(setting_values volume)
+  # The whole folder, because a renewed file replaces the old one.
+  [[ -z ${KOI_LOGIN:-} || -z ${DATABASE_CA_FILE:-} ]] ||
+    arguments+=("--volume=${DATABASE_CA_FILE%/*}:${DATABASE_CA_FILE%/*}:ro,z")
   [[ -z ${CONTAINER_NETWORK:-} ]] || arguments+=("--network=$CONTAINER_NETWORK")
   [[ -z ${CONTAINER_USER:-} ]] || arguments+=("--user=$CONTAINER_USER")
   [[ -z ${CONTAINER_HEALTH_COMMAND:-} ]] || arguments+=("--health-cmd=$CONTAINER_HEALTH_COMMAND")

@@ -190,6 +190,9 @@ public record ServiceSpec(
     if (probing != null) {
       variables.put("KOI_PROBE_INTERVAL_MS", Long.toString(probing.toMillis()));
     }
+    if (options.dependencies().login() != null) {
+      variables.put("KOI_LOGIN", "1"); // a DATABASE_URL without it is only inherited
+    }
     options.environment().forEach((variable, value) -> variables.put(prefix + variable, value));
     return variables;
   }

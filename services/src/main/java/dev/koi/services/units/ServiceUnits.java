@@ -22,9 +22,21 @@ import java.util.List;
  * @param folder the service's
  * @param named the unit that its service.conf names; empty unless it has type systemd
  * @param units with type systemd, that unit and then those that koi stops with it
+ * @param hasLogin whether they get {@code DATABASE_URL}
  */
 public record ServiceUnits(
-    GroupName group, Path folder, Kind kind, String named, List<UnitFacts> units) {
+    GroupName group,
+    Path folder,
+    Kind kind,
+    String named,
+    List<UnitFacts> units,
+    boolean hasLogin) {
+
+  /** Units that get nothing but a block. */
+  public ServiceUnits(
+      GroupName group, Path folder, Kind kind, String named, List<UnitFacts> units) {
+    this(group, folder, kind, named, units, false);
+  }
 
   /** Where two services have the same unit, the earlier kind decides. */
   public enum Kind {
@@ -53,7 +65,12 @@ public record ServiceUnits(
     if (options.type() instanceof ServiceType.Systemd(String unit)) {
       boolean onMaster = options.role() == null || options.role() == ServiceRole.MASTER;
       return new ServiceUnits(
-          group, folder, onMaster ? Kind.MASTER_ONLY : Kind.OTHER_ROLE, unit, withRelated(unit));
+          group,
+          folder,
+          onMaster ? Kind.MASTER_ONLY : Kind.OTHER_ROLE,
+          unit,
+          withRelated(unit),
+          options.dependencies().login() != null);
     }
     List<String> names = new ArrayList<>();
     Kind kind = Kind.SERVER;

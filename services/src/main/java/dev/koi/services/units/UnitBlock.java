@@ -2,15 +2,18 @@ package dev.koi.services.units;
 
 import dev.koi.core.name.GroupName;
 import dev.koi.services.units.ServiceUnits.Kind;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
- * The drop-in that keeps one unit from starting.
+ * The drop-in that keeps one unit from starting, and gives it what its service.conf asks for.
  *
  * <p>It only tests for files, so systemd needs no part of koi to obey it, and runs none of the
  * unit's commands, such as {@code ExecStopPost=}. The files that permit a start are in /run, so no
@@ -23,20 +26,46 @@ public record UnitBlock(UnitFacts unit, ServiceUnits service) {
   /** guard/common/permits.c writes the permits of koi's own starts here. */
   private static final Path PERMITS = Path.of("/run/koi-units");
 
+  /** guard/service/unit_login.c writes the files here. */
+  private static final Path LOGINS = Path.of("/run/koi-logins");
+
   /** Late in the alphabet, because a later drop-in can reset the conditions. */
   static final String FILE_PREFIX = "zz-koi-runs-";
 
   /** dpkg keeps a file in this folder while it works, and leaves it empty. */
   private static final String DPKG_IS_IDLE = "DirectoryNotEmpty=|!/var/lib/dpkg/updates";
 
-  /** One for each unit that must not start without koi. */
+  /** One for each unit that must not start without koi, or that gets a login. */
   static List<UnitBlock> of(List<ServiceUnits> services) {
     List<UnitBlock> all = new ArrayList<>();
     services.forEach(one -> one.units().forEach(unit -> all.add(new UnitBlock(unit, one))));
     all.sort(Comparator.comparingInt(UnitBlock::rank));
     Map<String, UnitBlock> byUnit = new LinkedHashMap<>();
     all.forEach(block -> byUnit.putIfAbsent(block.unit.id(), block));
-    return byUnit.values().stream().filter(one -> one.service.kind() != Kind.OTHER_ROLE).toList();
+    return byUnit.values().stream().filter(one -> one.blocks() || one.getsLogin()).toList();
+  }
+
+  private boolean blocks() {
+    return service.kind() != Kind.OTHER_ROLE;
+  }
+
+  private boolean getsLogin() {
+    return service.hasLogin() && unit.id().endsWith(".service");
+  }
+
+  /** The file with the {@code DATABASE_URL} of the service that names this unit. */
+  static Path loginFile(String unit) {
+    return LOGINS.resolve(plainName(unit));
+  }
+
+  /** As in guard/common/systemctl.c: without what a pattern or a slice's name would interpret. */
+  private static String plainName(String unit) {
+    StringBuilder name = new StringBuilder();
+    for (byte each : unit.getBytes(StandardCharsets.UTF_8)) {
+      boolean plain = each == '.' || (each > 0 && Character.isLetterOrDigit(each));
+      name.append(plain ? Character.toString(each) : "_" + HexFormat.of().toHexDigits(each));
+    }
+    return name.toString();
   }
 
   /**
@@ -64,7 +93,8 @@ public record UnitBlock(UnitFacts unit, ServiceUnits service) {
         switch (service.kind()) {
           case DATABASE -> "this-database-itself";
           case SERVER -> "this-program-itself";
-          case MASTER_ONLY, OTHER_ROLE -> "it-only-on-the-master-of-" + service.group();
+          case MASTER_ONLY -> "it-only-on-the-master-of-" + service.group();
+          case OTHER_ROLE -> "it-with-a-database";
         };
     return UNIT_FOLDER.resolve(unit.id() + ".d").resolve(FILE_PREFIX + reason + ".conf");
   }
@@ -76,8 +106,22 @@ public record UnitBlock(UnitFacts unit, ServiceUnits service) {
 
   /** Whether the drop-in with this text is for a service in or below the folder. */
   static boolean isFor(String text, Path folder) {
-    String test = "Assert" + isMissing(folder);
-    return text.contains(test + "\n") || text.contains(test + "/");
+    return Stream.of("Assert" + isMissing(folder), owner(folder))
+        .anyMatch(line -> text.contains(line + "\n") || text.contains(line + "/"));
+  }
+
+  private static String owner(Path folder) {
+    return "# It is for the service in " + folder;
+  }
+
+  /** {@code program} is a file that only an installed koi has, and no release without drop-ins. */
+  String text(Path stateFolder, Path program) {
+    StringBuilder text = new StringBuilder(header(stateFolder));
+    text.append(explanation()).append(blocks() ? block(program) : "");
+    if (getsLogin()) {
+      text.append("[Service]\nEnvironmentFile=-").append(loginFile(service.named())).append('\n');
+    }
+    return text.toString();
   }
 
   /**
@@ -87,10 +131,8 @@ public record UnitBlock(UnitFacts unit, ServiceUnits service) {
    * instead, since a failure can abort an upgrade, and then also in maintenance. Other units are
    * always skipped, because the boot or an application that koi serves may require them. They have
    * the assertions too, as a unit's own conditions with {@code |} can satisfy koi's.
-   *
-   * @param program a file that only an installed koi has, and no release without these drop-ins
    */
-  String text(Path stateFolder, Path program) {
+  private String block(Path program) {
     List<String> always = new ArrayList<>();
     if (service.kind() == Kind.MASTER_ONLY) {
       always.add("DirectoryNotEmpty=|" + PERMITS.resolve("master-of-" + service.group()));
@@ -108,8 +150,7 @@ public record UnitBlock(UnitFacts unit, ServiceUnits service) {
     if (fails) {
       conditions.add(DPKG_IS_IDLE);
     }
-    StringBuilder text = new StringBuilder(header(stateFolder));
-    text.append(explanation()).append("[Unit]\n");
+    StringBuilder text = new StringBuilder("[Unit]\n");
     conditions.forEach(test -> text.append("Condition").append(test).append('\n'));
     assertions.forEach(test -> text.append("Assert").append(test).append('\n'));
     return text.toString();
@@ -130,7 +171,8 @@ public record UnitBlock(UnitFacts unit, ServiceUnits service) {
           # In maintenance you can start this unit by hand.
           """
               .formatted(group);
-      case MASTER_ONLY, OTHER_ROLE ->
+      case OTHER_ROLE -> owner(service.folder()) + "\n";
+      case MASTER_ONLY ->
           """
           # koi runs this unit only on the master of the group %1$s. To run it here, use
           # `koi move %1$s NODE`. In maintenance you can start it by hand.

@@ -179,6 +179,9 @@ public final class UnitBlocks {
           && unknown.stream().noneMatch(folder -> UnitBlock.isFor(text, folder))
           && !awaitsPackage(file, text, services)) {
         Files.delete(file);
+        if (wanted.stream().noneMatch(other -> unitOf(other).equals(unitOf(file)))) {
+          Files.deleteIfExists(UnitBlock.loginFile(unitOf(file)));
+        }
         mustReload = true;
         Path folder = file.resolveSibling("");
         if (FolderScan.list(folder).isEmpty()) {
@@ -191,14 +194,17 @@ public final class UnitBlocks {
   /** A database's package starts its unit as soon as it is installed again. */
   private static boolean awaitsPackage(Path dropIn, String text, List<ServiceUnits> services)
       throws IOException {
-    String unit = dropIn.getName(dropIn.getNameCount() - 2).toString().replaceFirst("\\.d$", "");
     if (services.stream()
         .filter(one -> one.kind() == ServiceUnits.Kind.DATABASE)
         .noneMatch(one -> UnitBlock.isFor(text, one.folder()))) {
       return false;
     }
-    UnitFacts facts = Systemctl.show(unit);
+    UnitFacts facts = Systemctl.show(unitOf(dropIn));
     return !facts.loaded() || facts.isGenerated(); // from the init script that a removal leaves
+  }
+
+  private static String unitOf(Path dropIn) {
+    return dropIn.getName(dropIn.getNameCount() - 2).toString().replaceFirst("\\.d$", "");
   }
 
   private static List<Path> installed() throws IOException {

@@ -115,6 +115,31 @@ class UnitBlockTest {
         .containsExactly("c\\x2dd.mount", "e.service");
   }
 
+  @Test
+  void theServicesOfAUnitWithALoginReadItsFileInEveryRole() {
+    for (Kind kind : List.of(Kind.MASTER_ONLY, Kind.OTHER_ROLE)) {
+      ServiceUnits plain = service("web", kind, "my-job.timer", "my-job.service");
+      var service =
+          new ServiceUnits(plain.group(), plain.folder(), kind, plain.named(), plain.units(), true);
+      List<String> texts = texts(service);
+
+      assertThat(texts).hasSize(kind == Kind.MASTER_ONLY ? 2 : 1);
+      assertThat(texts)
+          .filteredOn(text -> text.contains("EnvironmentFile"))
+          .singleElement()
+          .asString()
+          .endsWith("[Service]\nEnvironmentFile=-/run/koi-logins/my_2djob.timer\n");
+      assertThat(texts.getLast().contains("Assert")).isEqualTo(kind == Kind.MASTER_ONLY);
+      assertThat(UnitBlock.isFor(texts.getLast(), plain.folder())).isTrue();
+    }
+  }
+
+  private static List<String> texts(ServiceUnits service) {
+    return UnitBlock.of(List.of(service)).stream()
+        .map(block -> block.text(Path.of("/state"), Path.of("/program")))
+        .toList();
+  }
+
   /** As systemd decides for lines that all have a {@code |}. */
   private static boolean isMet(String text, String prefix, Set<String> files) {
     return text.lines()
