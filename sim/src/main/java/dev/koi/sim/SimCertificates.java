@@ -93,6 +93,11 @@ final class SimCertificates {
       public void reseal(Job<Certificates.Result> job, TlsState state) {
         submit(daemon, job, () -> new Resealed(state));
       }
+
+      @Override
+      public void publish(Job<Certificates.Result> job, String certificates) {
+        submit(daemon, job, () -> new Published("/run/koi.authority/ca.crt"));
+      }
     };
   }
 

@@ -27,6 +27,7 @@ class DaemonLayersTest {
           entry("daemon", 9),
           entry("rollout", 8),
           entry("tls", 8),
+          entry("dependency", 8),
           entry("admin", 7),
           entry("drill", 7),
           entry("move", 7),

@@ -22,7 +22,9 @@ import dev.koi.core.rollout.Rollout;
 import dev.koi.core.rollout.RolloutOptions;
 import dev.koi.core.rollout.Upgrade;
 import dev.koi.core.rollout.UpgradeAdmission;
+import dev.koi.core.service.ServicePlace;
 import dev.koi.services.definition.ClientPasswords;
+import dev.koi.services.definition.DatabaseState;
 import dev.koi.services.definition.Definition;
 import dev.koi.services.definition.DefinitionCipher;
 import dev.koi.services.definition.DefinitionDiff;
@@ -104,7 +106,8 @@ public final class DefinitionChange {
     }
     file.warnings().forEach(report::warn);
     DefinitionLog log = log();
-    Definition wanted = new SecretReferences(client, log).resolve(file.definition());
+    Definition resolved = new SecretReferences(client, log).resolve(file.definition());
+    Definition wanted = withDatabaseState(resolved, log, file.authority() != null);
     List<Entry> unknown = DefinitionCipher.unresolved(wanted);
     if (!unknown.isEmpty()) {
       return report.refused(
@@ -135,6 +138,30 @@ public final class DefinitionChange {
     return code;
   }
 
+  private Definition withDatabaseState(Definition wanted, DefinitionLog log, boolean exported) {
+    if (!DatabaseState.concerns(wanted)) {
+      return DatabaseState.completed(wanted);
+    }
+    Definition next = DatabaseState.carriedOver(wanted, readable(log), exported);
+    for (String place : DatabaseState.awaitingRestore(next)) {
+      report.note(
+          ServicePlace.parse(place).words()
+              + " waits for `koi replica restore`, and so do the services that need it. `koi"
+              + " database begin` uses it as it is");
+    }
+    return next;
+  }
+
+  /** The current definition; null if it is damaged, since an apply must be able to replace it. */
+  private @Nullable Definition readable(DefinitionLog log) {
+    try {
+      return client.open(log.currentRevision());
+    } catch (Refused e) {
+      report.warn(e.text() + "; an owner whose password this file lacks gets a new one");
+      return null;
+    }
+  }
+
   /** A file without the line {@code revision} may lack what a colleague has just applied. */
   private void askIfOutdated(DefinitionLog log, Definition wanted) throws Refused {
     Revision previous = log.previous();
@@ -162,8 +189,8 @@ public final class DefinitionChange {
       return apply(file);
     }
     ClientPasswords passwords = new ClientPasswords(client.cipher());
-    Definition wanted = passwords.removeOwnFrom(file.definition());
     DefinitionLog log = log();
+    Definition wanted = withDatabaseState(passwords.removeOwnFrom(file.definition()), log, true);
     Revision current = log.currentRevision();
     if (!client.seal(wanted, current).id().equals(current.bundle())) {
       if (current.pieces() > 0) {
@@ -212,7 +239,7 @@ public final class DefinitionChange {
       }
     }
     // The stored values have their pins, so one without is new, and means what it does now.
-    return propose(log, withPins(edited, Definition.EMPTY), -1, "");
+    return propose(log, withPins(DatabaseState.completed(edited), Definition.EMPTY), -1, "");
   }
 
   private Definition withPins(Definition wanted, DefinitionLog log) throws Refused {
@@ -263,8 +290,11 @@ public final class DefinitionChange {
                 + "; `koi cancel` only stops what runs");
       }
     }
-    return propose(
-        log, client.open(revision), revision.origin(), "rollback to " + revision.number() + ": ");
+    Definition former = client.open(revision);
+    // A replaced password must not return, nor must a restored database wait again.
+    Definition wanted =
+        DatabaseState.concerns(former) ? DatabaseState.keptFor(former, readable(log)) : former;
+    return propose(log, wanted, revision.origin(), "rollback to " + revision.number() + ": ");
   }
 
   /** {@code koi cancel}. It uses the request that a leader of any release knows. */

@@ -9,6 +9,7 @@ import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Revision;
+import dev.koi.core.service.ServicePlace;
 import dev.koi.core.store.Key;
 import dev.koi.core.tls.TlsOrder;
 import dev.koi.core.tls.TlsState;
@@ -31,6 +32,8 @@ import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.Request;
 import dev.koi.wire.api.Response;
 import dev.koi.wire.api.StatusView;
+import dev.koi.wire.api.UsableAnswer;
+import dev.koi.wire.api.UsableQuestion;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -219,6 +222,13 @@ public final class DefinitionClient {
     }
     String argument = DefinitionJson.write(TlsOrder.class, order);
     return step(Command.TLS_ORDER, null, argument, TlsOrder.Progress.class);
+  }
+
+  /** Asks the leader how applications reach this database or pooler. */
+  public UsableAnswer reach(ServicePlace server) throws Refused {
+    var question = new UsableQuestion(List.of(), server.toString());
+    String argument = DefinitionJson.write(UsableQuestion.class, question);
+    return step(Command.USABLE, null, argument, UsableAnswer.class);
   }
 
   private @Nullable String value(Key key) throws Refused {

@@ -53,6 +53,14 @@ final class LocalCommands {
         new Annotated("key new", KeyNew::new),
         new Annotated("key rotate", KeyRotate::new),
         CommandCatalog.parent(
+            "database",
+            Purpose.DEFINITION,
+            "Manages the database that a service declares, and its owner.",
+            "koi database url"),
+        new Annotated("database url", DatabaseCommands.Url::new),
+        new Annotated("database rotate-password", DatabaseCommands.Rotate::new),
+        new Annotated("database begin", DatabaseCommands.Begin::new),
+        CommandCatalog.parent(
             "tls",
             Purpose.FILES,
             "Manages the certificate authority of the services.",

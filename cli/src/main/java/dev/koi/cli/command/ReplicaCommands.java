@@ -1,6 +1,7 @@
 package dev.koi.cli.command;
 
 import dev.koi.cli.change.DefinitionChange;
+import dev.koi.cli.change.RestoredDatabase;
 import dev.koi.cli.change.RolloutFlags;
 import dev.koi.cli.definition.Argument;
 import dev.koi.cli.definition.CommandCatalog;
@@ -161,21 +162,26 @@ final class ReplicaCommands {
 
   private static int run(Invocation line, World world, Operation.Verb verb, @Nullable String node) {
     String group = line.group();
-    return DefinitionChange.run(
-        line.definition().name(),
-        line.options(),
-        world,
-        change ->
-            change.operate(
-                new Operation(
-                    verb,
-                    null,
-                    group == null ? null : new GroupName(group),
-                    node == null ? null : new NodeName(node),
-                    verb == Operation.Verb.RESTORE ? RestoreFlags.read(line.options()) : null,
-                    null,
-                    line.options().has(FULL) ? Boolean.TRUE : null,
-                    null)));
+    int code =
+        DefinitionChange.run(
+            line.definition().name(),
+            line.options(),
+            world,
+            change ->
+                change.operate(
+                    new Operation(
+                        verb,
+                        null,
+                        group == null ? null : new GroupName(group),
+                        node == null ? null : new NodeName(node),
+                        verb == Operation.Verb.RESTORE ? RestoreFlags.read(line.options()) : null,
+                        null,
+                        line.options().has(FULL) ? Boolean.TRUE : null,
+                        null)));
+    if (verb == Operation.Verb.RESTORE && code == ExitCode.DONE) {
+      RestoredDatabase.release(line.definition().name(), line.options(), world);
+    }
+    return code;
   }
 
   private static @Nullable String upgradeProblem(Invocation line) {

@@ -54,6 +54,7 @@ public final class ProbeVotes {
         || held == null
         || held.phase() != Held.Phase.PROMOTED
         || isDisturbed(at, group)
+        || (report != null && report.hasWaitingService()) // it would wait on any node
         || state.manual()
         || state.target() != null
         || at.agreed().maintenance(group)) {

@@ -194,6 +194,7 @@ public final class Noteworthy {
       case RunnerReason.MasterWithoutLease r -> of(What.SERVICE, group, r.service());
       case RunnerReason.SlaveThoughPromoted r -> of(What.SERVICE, group, r.service());
       case RunnerReason.StoppedByItself r -> of(What.SERVICE, group, r.service());
+      case RunnerReason.StartsAgain r -> of(What.SERVICE, group, r.service());
       case RunnerReason.NotPromotable r -> of(What.SERVICE, group, r.service());
       case RunnerReason.NotChecked r -> of(What.SERVICE, group, r.service());
       case RunnerReason.CheckFailed r -> of(What.SERVICE, group, r.service());

@@ -35,6 +35,8 @@ public record Evidence(
     CLIENT,
     /** A pooler has. */
     POOLER,
+    /** The master has logged in as the owner of its declared database. */
+    OWNER,
     /** This standby has passed the checks of a planned move. */
     SUCCESSOR,
     /** The master has logged in at a standby. */

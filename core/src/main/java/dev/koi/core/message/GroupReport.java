@@ -2,6 +2,7 @@ package dev.koi.core.message;
 
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.replication.ReplicaReport;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -221,5 +222,15 @@ public record GroupReport(
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
         problems, digests, replica, resources, exclusion, next);
+  }
+
+  /** Whether it reports a problem of this kind. */
+  public boolean has(ProblemKind kind) {
+    return problems.stream().anyMatch(problem -> problem.is(kind));
+  }
+
+  /** Whether one of its services waits for a service of another group. */
+  public boolean hasWaitingService() {
+    return has(ProblemKind.SERVICE_WAITING) || has(ProblemKind.SERVICE_AWAITS_RESTORE);
   }
 }

@@ -408,6 +408,15 @@ public enum ProblemKind {
       WARNING,
       "A service keeps stopping, or leaving its role, by itself.",
       "See koi's log and the service's own, and check its start and status scripts."),
+  SERVICE_WAITING(
+      WARNING,
+      "The service waits for a service of another group that its `after` or `uses` names. That is"
+          + " no failure, and has no time-out.",
+      "Make the other service usable. This one then starts by itself."),
+  SERVICE_AWAITS_RESTORE(
+      WARNING,
+      "The service waits for a database that is empty until it is restored.",
+      "Run `koi replica restore --to latest`, or `koi database begin` to use it as it is."),
   SERVICE_NOT_PROMOTED(
       WARNING,
       "A service is not promoted yet, although its node is the master.",

@@ -45,6 +45,10 @@ public sealed interface RunnerReason extends Reason {
   /** The status says that a service is stopped. */
   record StoppedByItself(ServiceName service, @Nullable String cause) implements RunnerReason {}
 
+  /** A script has failed, perhaps because of a service that this one starts after. */
+  record StartsAgain(ServiceName service, Action action, ScriptOutcome outcome, @Nullable String lastLine)
+      implements RunnerReason {}
+
   /** The status says that a service runs but cannot be promoted now. */
   record NotPromotable(ServiceName service) implements RunnerReason {}
 

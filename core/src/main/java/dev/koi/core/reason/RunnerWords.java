@@ -38,6 +38,13 @@ public final class RunnerWords {
           r.service() + " reports standby (status 91), but was promoted";
       case RunnerReason.StoppedByItself r ->
           r.service() + " reports stopped (status 92)" + (r.cause() == null ? "" : ": " + r.cause());
+      case RunnerReason.StartsAgain r ->
+          "%s/%s failed: %s%s. A service that it needs may be the cause, so it starts again on this node"
+              .formatted(
+                  r.service(),
+                  r.action().word(),
+                  say(r.outcome()),
+                  r.lastLine() == null ? "" : "; last output: " + r.lastLine());
       case RunnerReason.NotPromotable r ->
           r.service() + " is running, but cannot be promoted now (status 93)";
       case RunnerReason.CheckFailed r ->

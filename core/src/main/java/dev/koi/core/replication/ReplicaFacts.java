@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param withoutBackups whether it says that it can neither take a backup nor restore one
  * @param wantsFirstBackup it gets a backup while it has none, also without a schedule. Only its own
  *     node knows this.
+ * @param usable the token with which applications may use this master; null if they may not
  */
 public record ReplicaFacts(
     @Nullable String restartPending,
@@ -33,7 +34,8 @@ public record ReplicaFacts(
     List<String> setAside,
     List<String> soleCopies,
     boolean withoutBackups,
-    boolean wantsFirstBackup) {
+    boolean wantsFirstBackup,
+    @Nullable String usable) {
 
   public static final ReplicaFacts NONE =
       new ReplicaFacts(null, false, null, null, null, List.of(), List.of(), false);
@@ -63,7 +65,8 @@ public record ReplicaFacts(
         setAside,
         soleCopies,
         withoutBackups,
-        false);
+        false,
+        null);
   }
 
   /** Whether only a restart would apply the configured value of this setting. */

@@ -36,11 +36,14 @@ record GroupHealth(State state, String why) {
     FAILED,
   }
 
-  private static final GroupHealth HEALTHY = new GroupHealth(State.HEALTHY, "");
+  static final GroupHealth HEALTHY = new GroupHealth(State.HEALTHY, "");
 
   /** What is wrong may be due to a suspension of the master. */
   static final GroupHealth INTERRUPTED =
       new GroupHealth(State.WORKING, "the master was interrupted");
+
+  /** A service waits for one of another group, which the same roll-out may be starting. */
+  static final GroupHealth WAITING = new GroupHealth(State.WORKING, "it waits for another group");
 
   /** By the node's latest report. A node that does not run the group has nothing to prove. */
   static GroupHealth of(Situation at, GroupName group, Peer peer) {
@@ -62,6 +65,10 @@ record GroupHealth(State state, String why) {
     }
     if (isWorking(report)) {
       return new GroupHealth(State.WORKING, "a script is running");
+    }
+    if (report.hasWaitingService()) {
+      // A restore cannot begin before the roll-out has ended.
+      return report.has(ProblemKind.SERVICE_AWAITS_RESTORE) ? HEALTHY : WAITING;
     }
     String missing = missing(at, report, peer);
     String problem = problems(report).stream().findFirst().orElse(null);
@@ -95,6 +102,8 @@ record GroupHealth(State state, String why) {
         .filter(each -> !each.is(ProblemKind.RANKING_CHECK_FAILING))
         // An edit says nothing about how a service runs.
         .filter(each -> !each.is(ProblemKind.DEFINITION_EDITED))
+        .filter(each -> !each.is(ProblemKind.SERVICE_WAITING))
+        .filter(each -> !each.is(ProblemKind.SERVICE_AWAITS_RESTORE))
         .map(ServiceProblem::text)
         .toList();
   }

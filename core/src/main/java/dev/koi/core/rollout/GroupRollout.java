@@ -311,7 +311,11 @@ final class GroupRollout {
       return true;
     }
     Obstacle obstacle = Elector.obstacle(turn.at, group);
-    boolean unwanted = obstacle instanceof Obstacle.NotDeclared || !turn.hasStandby(group);
+    boolean waits =
+        turn.at.heard().reporting(group).stream()
+            .map(peer -> peer.group(group))
+            .anyMatch(report -> report != null && report.hasWaitingService());
+    boolean unwanted = waits || obstacle instanceof Obstacle.NotDeclared || !turn.hasStandby(group);
     boolean late = !unwanted && hasWaited("master", options.ready());
     if (late && record.stopped.contains(group)) {
       turn.fail(new RolloutFailure.NoMaster(group, options.ready()));

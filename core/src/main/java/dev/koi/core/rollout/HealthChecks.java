@@ -46,6 +46,9 @@ final class HealthChecks {
     /** How long interruptions of the master have excused it since it was last healthy. */
     private Duration interrupted = Duration.ZERO;
 
+    /** How long a service has waited for another group. That never fails a roll-out. */
+    private Duration waited = Duration.ZERO;
+
     private boolean passed;
 
     /** The fault from before the change that the node has kept; null if none. */
@@ -152,6 +155,10 @@ final class HealthChecks {
         stale
             ? new GroupHealth(GroupHealth.State.UNHEALTHY, "its report is missing")
             : GroupHealth.of(at, group, peer);
+    if (health.equals(GroupHealth.WAITING)) {
+      timer.waited = timer.waited.plus(elapsed);
+      health = timer.waited.compareTo(options.ready()) > 0 ? GroupHealth.HEALTHY : health;
+    }
     // A node that has taken the group must be promoted, however it was as a standby.
     boolean excused =
         !stale

@@ -127,13 +127,13 @@ final class Endings {
           service.findings().withReported(List.of(), ReplicaFacts.NONE, false).with(CheckEvidence.NONE);
       return service.with(new Phase.Started()).with(ServiceRun.Health.UNKNOWN).with(unasked);
     }
-    return takeDown(fail(turn, service, end));
+    return DependencyRules.afterFailedStart(turn, service, end);
   }
 
   private static ServiceRun promoted(Turn turn, ServiceRun service, End end) {
     return end.succeeded()
         ? service.with(new Phase.Promoted())
-        : takeDown(fail(turn, service, end));
+        : DependencyRules.afterFailedStart(turn, service, end);
   }
 
   /** {@code failed} only tells people: how it ends changes nothing. */

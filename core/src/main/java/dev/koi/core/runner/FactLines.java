@@ -23,6 +23,7 @@ public final class FactLines {
   private static final String SET_ASIDE = "KOI_SET_ASIDE";
   private static final String SOLE_COPY = "KOI_SOLE_COPY";
 
+  private static final String USABLE = "KOI_USABLE";
   private static final List<String> KEYWORDS =
       List.of(
           COMPARE,
@@ -32,7 +33,8 @@ public final class FactLines {
           FIRST_BACKUP,
           ARCHIVER,
           SET_ASIDE,
-          SOLE_COPY);
+          SOLE_COPY,
+          USABLE);
 
   /** The facts travel in each report of the group. */
   private static final int MAX_SET_ASIDE = 10;
@@ -66,7 +68,8 @@ public final class FactLines {
             .toList(),
         sole,
         "none".equals(last(BACKUP, lines)),
-        "automatic".equals(last(FIRST_BACKUP, lines)));
+        "automatic".equals(last(FIRST_BACKUP, lines)),
+        last(USABLE, lines));
   }
 
   private static SortedMap<String, Integer> settings(String words) {

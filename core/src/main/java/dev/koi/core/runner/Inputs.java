@@ -34,6 +34,9 @@ final class Inputs {
       case RunnerInput.Excused excused ->
           turn.services.replaceAll(
               (_, service) -> SuspensionRules.excused(turn, service, excused.launchId()));
+      case RunnerInput.Dependency news ->
+          turn.services.replaceAll(
+              (name, each) -> name.equals(news.service()) ? DependencyRules.told(each, news.state()) : each);
       case RunnerInput.Recover _ -> Faults.recoverAsked(turn);
       case RunnerInput.WatcherEnded ended -> checkNow(turn, ended.service());
       case RunnerInput.StatusDue due -> checkNow(turn, due.service());

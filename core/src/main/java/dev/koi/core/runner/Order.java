@@ -20,7 +20,11 @@ final class Order {
   }
 
   static boolean mayPromote(Turn turn, ServiceRun service) {
-    Predicate<ServiceRun> pending = s -> turn.wantsPromoted(s) && !(s.phase() instanceof Phase.Promoted);
+    Predicate<ServiceRun> pending =
+        s ->
+            turn.wantsPromoted(s)
+                && !(s.phase() instanceof Phase.Promoted)
+                && !DependencyRules.isDeferred(turn, s);
     Predicate<ServiceRun> deferred = s -> awaitsDatabase(turn, s, pending);
     return !deferred.test(service)
         && lower(turn, service, mayNeedAddress(service) ? pending : pending.and(deferred.negate()))

@@ -75,6 +75,9 @@ final class Patience {
     if (running != null || isIdle(turn.goal) || turn.isHeld(service)) {
       return running == null || running.stoppedAt() != null ? null : running.next();
     }
+    if (DependencyRules.judgedAt(service) != null) {
+      return DependencyRules.judgedAt(service);
+    }
     return switch (service.phase()) {
       case Phase.Started _, Phase.Promoted _ ->
           turn.wantsRunning(service)

@@ -53,6 +53,9 @@ final class Progress {
           ? besideCheck(turn, service, running)
           : interrupted(turn, service, running);
     }
+    if (DependencyRules.judgedAt(service) != null) {
+      return DependencyRules.judgeStart(turn, service);
+    }
     if (turn.isHeld(service)) {
       return service;
     }
@@ -114,7 +117,8 @@ final class Progress {
       return service.with(StartBackoff.NONE);
     }
     StartBackoff backoff = service.backoff();
-    return backoff.delays(turn.now) || !Order.mayStart(turn, service)
+    boolean waits = backoff.delays(turn.now) || DependencyRules.delays(service, Action.START);
+    return waits || !Order.mayStart(turn, service)
         ? service
         : service.with(backoff.started(turn.now, turn.settings.statusInterval())).with(new Phase.Starting());
   }
@@ -151,6 +155,7 @@ final class Progress {
     Epoch epoch = turn.promotableUnder(service);
     if (service.phase() instanceof Phase.Started
         && epoch != null
+        && !DependencyRules.isDeferred(turn, service)
         && Order.mayPromote(turn, service)) {
       return promote(turn, service, epoch);
     }

@@ -1,6 +1,7 @@
 package dev.koi.core.runner;
 
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.service.DependencyState;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -84,6 +85,9 @@ public sealed interface RunnerInput {
 
   /** Its status shall run before its interval is over. */
   record StatusDue(ServiceName service) implements RunnerInput {}
+
+  /** News of the services that this one starts after. */
+  record Dependency(ServiceName service, DependencyState state) implements RunnerInput {}
 
   /** Someone says: forget the failures, try again. */
   record Recover() implements RunnerInput {}

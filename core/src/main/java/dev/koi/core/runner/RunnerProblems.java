@@ -61,12 +61,15 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
         problems.add(awaited(service, settings));
       }
       Moment unstableUntil = service.findings().unstableUntil(now);
-      if (service.backoff().isLooping() && service.failure() == null) {
+      ServiceProblem waiting = DependencyRules.problem(state, service);
+      if (waiting != null) {
+        problems.add(waiting);
+      } else if (service.backoff().isLooping() && service.failure() == null) {
         problems.add(looping(service));
       } else if (unstableUntil != null && service.failure() == null) {
         problems.add(unstable(service));
         validUntil = earlier(validUntil, unstableUntil);
-      } else if (isUnpromotedOnMaster(state, service)) {
+      } else if (isUnpromotedOnMaster(state, service) && !hasWaitingService(state)) {
         problems.add(unpromoted(service));
       }
       if (service.phase().isUp() && !(state.goal() instanceof Goal.Rest)) {
@@ -118,6 +121,12 @@ public record RunnerProblems(List<ServiceProblem> list, @Nullable Moment validUn
         && !service.gone()
         && service.spec().setup().isRunnable()
         && !(service.phase() instanceof Phase.Promoted);
+  }
+
+  /** That one's problem is the cause for those behind it too. */
+  private static boolean hasWaitingService(RunnerState state) {
+    return state.services().values().stream()
+        .anyMatch(service -> DependencyRules.problem(state, service) != null);
   }
 
   private static ServiceProblem unpromoted(ServiceRun service) {

@@ -7,6 +7,7 @@ import dev.koi.core.message.NodeState;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.service.DependencyState;
 import dev.koi.core.service.VipRoute;
 import dev.koi.core.tenure.HolderConditions;
 import dev.koi.core.time.Moment;
@@ -70,6 +71,24 @@ public record RunnerState(
   public @Nullable String certificate(ServiceName name) {
     ServiceRun service = services.get(name);
     return service == null ? null : service.findings().certificate();
+  }
+
+  /** Whether it has this service, and does not know this of its dependencies. */
+  public boolean lacks(ServiceName name, DependencyState state) {
+    ServiceRun service = services.get(name);
+    return service != null && !state.equals(service.dependence().known());
+  }
+
+  /** Whether a failure of this service is not judged yet, so that news of its dependencies is urgent. */
+  public boolean isInDoubt(ServiceName name) {
+    ServiceRun service = services.get(name);
+    return service != null && service.dependence().doubted() != null;
+  }
+
+  /** What the last status of a service has printed after {@code KOI_USABLE}; null if nothing. */
+  public @Nullable String usable(ServiceName name) {
+    ServiceRun service = services.get(name);
+    return service == null ? null : service.findings().facts().usable();
   }
 
   /** Nothing is or may be promoted, promoting, demoting or unconfirmed: the epoch may be given up. */

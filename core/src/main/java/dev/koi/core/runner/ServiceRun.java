@@ -33,7 +33,8 @@ record ServiceRun(
     @Nullable Pruning pruning,
     @Nullable String message,
     StartBackoff backoff,
-    Findings findings) {
+    Findings findings,
+    Dependence dependence) {
 
   ServiceRun {
     sessions = Collections.unmodifiableSet(new TreeSet<>(sessions));
@@ -74,7 +75,7 @@ record ServiceRun(
   static ServiceRun found(ServiceSpec spec) {
     return new ServiceRun(
         spec, false, new Phase.Stopped(), null, null, null, Health.UNKNOWN, Set.of(), null, null,
-        StartBackoff.NONE, Findings.NONE);
+        StartBackoff.NONE, Findings.NONE, Dependence.NONE);
   }
 
   ServiceName name() {
@@ -163,19 +164,19 @@ record ServiceRun(
   ServiceRun with(ServiceSpec nextSpec, boolean nextGone) {
     return new ServiceRun(
         nextSpec, nextGone, phase, running, promotion, failure, health, sessions, pruning, message, backoff,
-        nextSpec.equals(spec) ? findings : findings.withLocalWrites(false));
+        nextSpec.equals(spec) ? findings : findings.withLocalWrites(false), dependence);
   }
 
   ServiceRun with(Phase next) {
     return new ServiceRun(
         spec, gone, next, running, promotion, failure, health, sessions, pruning, message, backoff,
-        findings);
+        findings, dependence);
   }
 
   ServiceRun with(Health next) {
     return new ServiceRun(
         spec, gone, phase, running, promotion, failure, next, sessions, pruning, message, backoff,
-        findings);
+        findings, dependence);
   }
 
   ServiceRun with(StartBackoff next) {
@@ -183,41 +184,48 @@ record ServiceRun(
         ? this
         : new ServiceRun(
             spec, gone, phase, running, promotion, failure, health, sessions, pruning, message, next,
-            findings);
+            findings, dependence);
   }
 
   ServiceRun with(Findings next) {
     return new ServiceRun(
-        spec, gone, phase, running, promotion, failure, health, sessions, pruning, message, backoff, next);
+        spec, gone, phase, running, promotion, failure, health, sessions, pruning, message, backoff, next,
+        dependence);
+  }
+
+  ServiceRun with(Dependence next) {
+    return new ServiceRun(
+        spec, gone, phase, running, promotion, failure, health, sessions, pruning, message, backoff,
+        findings, next);
   }
 
   ServiceRun withRunning(@Nullable Running next) {
     return new ServiceRun(
         spec, gone, phase, next, promotion, failure, health, sessions, pruning, message, backoff,
-        findings);
+        findings, dependence);
   }
 
   ServiceRun withPromotion(@Nullable Promotion next) {
     return new ServiceRun(
         spec, gone, phase, running, next, failure, health, sessions, pruning, message, backoff,
-        findings);
+        findings, dependence);
   }
 
   ServiceRun withFailure(@Nullable Failure next) {
     return new ServiceRun(
         spec, gone, phase, running, promotion, next, health, sessions, pruning, message, backoff,
-        findings);
+        findings, dependence);
   }
 
   ServiceRun withSessions(Set<Long> next, @Nullable Pruning nextPruning) {
     return new ServiceRun(
         spec, gone, phase, running, promotion, failure, health, next, nextPruning, message, backoff,
-        findings);
+        findings, dependence);
   }
 
   ServiceRun withMessage(@Nullable String next) {
     return new ServiceRun(
         spec, gone, phase, running, promotion, failure, health, sessions, pruning, next, backoff,
-        findings);
+        findings, dependence);
   }
 }

@@ -39,7 +39,9 @@ final class StatusRule {
   }
 
   /** Of a service that is started or promoted. */
-  static ServiceRun answered(Turn turn, ServiceRun service, Endings.End end) {
+  static ServiceRun answered(Turn turn, ServiceRun checked, Endings.End end) {
+    boolean answers = saysRunning(end.code()) || end.code() == STOPPED;
+    ServiceRun service = answers ? DependencyRules.answered(checked) : checked;
     return switch (end.code()) {
       case 0 -> passed(turn, service);
       case MASTER -> master(turn, service);
@@ -61,7 +63,9 @@ final class StatusRule {
 
   private static ServiceRun interrupted(Turn turn, ServiceRun service) {
     Duration interval = service.spec().statusInterval(turn.settings);
-    return service.with(service.findings().interrupted(turn.now, interval));
+    return DependencyRules.obstacle(service) == null
+        ? service.with(service.findings().interrupted(turn.now, interval))
+        : service;
   }
 
   private static ServiceRun failed(Turn turn, ServiceRun service, Endings.End end) {
@@ -69,7 +73,10 @@ final class StatusRule {
     int failures = health.failures() + 1;
     int fall = service.spec().options().fall();
     if (failures >= fall) {
-      return Endings.takeDown(Endings.fail(turn, service.suspected(), end));
+      ServiceRun excused = DependencyRules.afterFailedCheck(turn, service, end);
+      return excused != null
+          ? excused
+          : Endings.takeDown(Endings.fail(turn, DependencyRules.answered(service).suspected(), end));
     }
     turn.say(new RunnerReason.CheckFailed(service.name(), end.outcome(), end.lastLine(), failures, fall));
     return service.with(new ServiceRun.Health(health.answer(), nextCheck(turn, service), failures, 0));

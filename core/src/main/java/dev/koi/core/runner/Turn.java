@@ -153,7 +153,8 @@ final class Turn {
     }
     boolean all =
         services.values().stream()
-            .allMatch(s -> !wantsPromoted(s) || s.phase() instanceof Phase.Promoted);
+            .filter(s -> wantsPromoted(s) && !(s.phase() instanceof Phase.Promoted))
+            .allMatch(s -> master.mayBegin() && DependencyRules.isDeferred(this, s));
     boolean began = master.mayBegin() || !services.isEmpty();
     return all && began ? master.epoch() : null;
   }
@@ -296,7 +297,8 @@ final class Turn {
     Running running = Running.begun(id, action, script, now, timeout);
     Set<Long> sessions = new TreeSet<>(service.sessions());
     sessions.add(id);
-    return prune(service.withRunning(running).withSessions(sessions, service.pruning()));
+    ServiceRun launched = DependencyRules.launched(service, action, now).withRunning(running);
+    return prune(launched.withSessions(sessions, service.pruning()));
   }
 
   private PackageAdapter.Role role(ServiceRun service) {

@@ -88,6 +88,7 @@ public record ProofStanding(
     return switch (evidence.kind()) {
       case CLIENT -> !agreed.group(group).isHeldBy(peer.id());
       case SUCCESSOR -> !agreed.group(group).isHeldBy(peer.id()) && counts(peer, group, facts);
+      case OWNER -> agreed.group(group).isHeldBy(peer.id());
       case FIREWALL -> agreed.group(group).isHeldBy(peer.id()) || counts(peer, group, facts);
       case STANDBY ->
           agreed.group(group).isHeldBy(peer.id())

@@ -30,7 +30,7 @@ class BackupRunnerTest {
             1, false, List.of(ReplicaAction.values()), true, true, null, schedule);
     var facts =
         new ReplicaFacts(
-            null, false, null, lastBackup, null, List.of(), List.of(), false, wantsFirst);
+            null, false, null, lastBackup, null, List.of(), List.of(), false, wantsFirst, null);
     var service =
         new ReplicatedService(
             ReplicaFixture.SPEC, settings, ReplicatedService.Stage.PROMOTED, false, false, facts);

@@ -54,6 +54,8 @@ import dev.koi.node.controller.FenceAgents;
 import dev.koi.node.controller.FenceDevices;
 import dev.koi.node.controller.HeartbeatExchange;
 import dev.koi.node.controller.LeaseService;
+import dev.koi.node.dependency.DependencyMonitor;
+import dev.koi.node.dependency.UsableHandler;
 import dev.koi.node.drill.DrillAgent;
 import dev.koi.node.drill.DrillTimer;
 import dev.koi.node.events.Chronicle;
@@ -95,6 +97,7 @@ import dev.koi.node.quorum.etcd.EtcdBackend;
 import dev.koi.node.quorum.raft.StoreSide;
 import dev.koi.node.rollout.DefinitionAgent;
 import dev.koi.node.rollout.DefinitionHandler;
+import dev.koi.node.runner.ClusterMembers;
 import dev.koi.node.runner.GroupSupervisor;
 import dev.koi.node.runner.Reporting;
 import dev.koi.node.runner.ServiceUpdates;
@@ -156,6 +159,7 @@ final class DaemonAssembly {
   final Neighbourhood neighbourhood;
   final Connectivity connectivity;
   final HealthMonitor health;
+  private final ClusterMembers members;
   final ProofMonitor proofs;
   final ProblemEvents problemEvents;
   final Onlooker onlooker;
@@ -256,18 +260,10 @@ final class DaemonAssembly {
     Sealed tickets =
         new Sealed(new LastWords(self.id(), links.tickets(), state::heard), self.incarnation());
     watchmen = new Watchmen(self, ports.guards(), diary, tickets);
+    members = new LiveClusterMembers(self, state, store, links, now);
     runner =
         new GroupSupervisor(
-            self,
-            ports,
-            post,
-            memory,
-            diary,
-            delays,
-            watchmen,
-            state::nameOf,
-            new LiveClusterMembers(self, state, store, links, now),
-            loaded);
+            self, ports, post, memory, diary, delays, watchmen, state::nameOf, members, loaded);
     pair = new PairService(self, ports, post, diary, state, fences, runner, store);
     pairLead = new PairLeadership(pair, state, agreement, diary);
     Arp arp = ports.arp();
@@ -448,6 +444,9 @@ final class DaemonAssembly {
     components.register(
         new CertificateAgent(
             cluster, ports, updates, runner::look, authority::storedVersion, calls, jobs));
+    components.register(
+        new UsableHandler(cluster, members, authority::state, authority::addressesOf));
+    components.register(new DependencyMonitor(cluster, ports, updates, calls, jobs, diary));
     components.register(handover);
     components.register(new TakeoverResult(self, ports.handovers(), state, runner, diary));
     if (examiner != null) {

@@ -12,6 +12,7 @@ import dev.koi.node.runner.GroupPeers;
 import dev.koi.node.runner.MemoryShare;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
@@ -54,5 +55,10 @@ record LiveClusterMembers(Self self, ClusterState state, Backend store, Links li
   private GroupPeers groupPeers(Moment now) {
     NodeName own = self.settings().name();
     return new GroupPeers(own, state.agreed(), names(), state.heard(), links.paths(now));
+  }
+
+  @Override
+  public SortedMap<NodeName, SortedSet<String>> addresses(GroupName group, Moment now) {
+    return groupPeers(now).addresses(group, now);
   }
 }

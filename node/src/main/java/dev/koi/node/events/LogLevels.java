@@ -46,6 +46,7 @@ final class LogLevels {
           Level.ERROR;
       case RunnerReason.MasterWithoutLease _, RunnerReason.FailedForGood _ -> Level.ERROR;
       case RunnerReason.SlaveThoughPromoted _, RunnerReason.StoppedByItself _ -> Level.ERROR;
+      case RunnerReason.StartsAgain _ -> Level.WARN;
       case RunnerReason.OutOfTime _, RunnerReason.KilledAtLast _, RunnerReason.GivesUp _ ->
           Level.WARN;
       case RunnerReason.CutNow _, RunnerReason.HandsOff _, RunnerReason.CleansUp _ -> Level.WARN;

@@ -12,6 +12,7 @@ import dev.koi.node.port.Certificates;
 import dev.koi.node.port.Event;
 import dev.koi.node.port.Job;
 import dev.koi.node.port.Reread;
+import dev.koi.services.IssuedFiles;
 import dev.koi.services.definition.DefinitionCipher;
 import dev.koi.services.tls.AuthorityKeys;
 import dev.koi.services.tls.OpenSsl;
@@ -117,6 +118,21 @@ public final class DiskCertificates implements Certificates, AutoCloseable {
       }
     }
     return new Kept(state, folders);
+  }
+
+  @Override
+  public void publish(Job<Result> job, String certificates) {
+    thread.execute(() -> inbox.accept(attempt(job, () -> publish(certificates))));
+  }
+
+  /** Beside the run folder, which systemd removes while koinode restarts. */
+  private Result publish(String certificates) throws IOException {
+    Path folder = Path.of(Path.of(running.get().configuration().node().runDir()) + ".authority");
+    DurableFiles.makeFolders(folder);
+    DurableFiles.setMode(folder, DurableFiles.PUBLIC_EXECUTABLE);
+    Path file = folder.resolve(IssuedFiles.TRUSTED).toAbsolutePath();
+    DurableFiles.write(file, certificates, DurableFiles.PUBLIC);
+    return new Published(file.toString());
   }
 
   private static List<String> machineNames() throws IOException {

@@ -241,6 +241,8 @@ record ServicePlan(
     ServiceOptions before = present.options();
     ServiceOptions after = wanted.conf().options();
     Set<String> variables = differingKeys(before.environment(), after.environment());
+    // Each status reads it. A reload would reach the master only after the standbys are copied.
+    variables.remove("AWAIT_RESTORE");
     boolean restart =
         !installed.path().equals(wanted.folder())
             || !installed.template().equals(wanted.template())
@@ -249,6 +251,7 @@ record ServicePlan(
             || !Objects.equals(before.user(), after.user())
             || !TemplateCatalog.reloadedVariables(wanted.template()).containsAll(variables)
             || before.role() != after.role()
+            || !Objects.equals(before.dependencies().login(), after.dependencies().login())
             || (before.replication() == null) != (after.replication() == null);
     // A ranking check starts nothing, so its next run is all that new files need.
     boolean checksOnly = !restart && before.ranksOnly() && after.ranksOnly();

@@ -29,6 +29,9 @@ public interface Certificates {
   /** Seals the state's keys with the present cluster key. */
   void reseal(Job<Result> job, TlsState state);
 
+  /** Writes the authority's certificates into a file that every local user can read. */
+  void publish(Job<Result> job, String certificates);
+
   /** What came of a call. */
   sealed interface Result {}
 
@@ -45,6 +48,9 @@ public interface Certificates {
 
   /** The same state under the present cluster key. */
   record Resealed(TlsState state) implements Result {}
+
+  /** The file of {@link #publish}. */
+  record Published(String file) implements Result {}
 
   /** The call could not be carried out. */
   record Failed(String why) implements Result {}

@@ -9,6 +9,7 @@ import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.service.PoolerLink;
 import dev.koi.core.service.Probing;
 import dev.koi.core.service.ServiceOptions;
@@ -52,6 +53,15 @@ public final class GroupProbes {
   /** The groups of this node that have a service with such settings. */
   public List<GroupName> groups(Predicate<Probing> wanted) {
     return prober == null ? List.of() : services.groups(s -> wanted.test(s.options().probing()));
+  }
+
+  List<GroupName> groupsWith(Predicate<ServiceOptions> wanted) {
+    return services.groups(service -> wanted.test(service.options()));
+  }
+
+  /** See {@link ServiceUpdates#usable}. */
+  @Nullable String usable(GroupName group, ServiceName service) {
+    return services.usable(group, service);
   }
 
   /** Whether a pooler of this node follows its database's nodes, or probes those of its group. */

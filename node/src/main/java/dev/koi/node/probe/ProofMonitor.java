@@ -59,6 +59,7 @@ public final class ProofMonitor implements Component {
   private final ProbeMonitor clients;
   private final StandbyProbes standbys;
   private final FirewallProofs firewalls;
+  private final OwnerProofs owners;
   private final HealthMonitor health;
   private final Jobs jobs;
   private final Ports ports;
@@ -84,6 +85,7 @@ public final class ProofMonitor implements Component {
     tickets = cluster.self().incarnation().hashCode();
     tickets <<= Integer.SIZE;
     standbys = new StandbyProbes(cluster, probes, () -> ++tickets);
+    owners = new OwnerProofs(cluster, probes);
     firewalls = new FirewallProofs(cluster, probes, jobs, () -> ++tickets);
   }
 
@@ -119,6 +121,7 @@ public final class ProofMonitor implements Component {
     List<Evidence> all = new ArrayList<>(clients.evidence());
     all.addAll(standbys.evidence());
     all.addAll(firewalls.evidence());
+    all.addAll(owners.evidence(uptime));
     ofNode.forEach((kind, check) -> all.add(check.schedule.evidence(kind, null, "")));
     ofGroups.forEach((group, check) -> all.add(check.schedule.evidence(Kind.SUCCESSOR, group, "")));
     health.evidence(all);

@@ -5,6 +5,7 @@ import dev.koi.core.name.NodeName;
 import dev.koi.core.time.Moment;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.SortedMap;
 import java.util.SortedSet;
 
 /** Tells a replicated service which nodes belong to the cluster, whether or not they are heard. */
@@ -27,4 +28,7 @@ public interface ClusterMembers {
 
   /** See {@link MemoryShare#of}. */
   OptionalLong memoryShare(GroupName group, Moment now);
+
+  /** The nodes that run the group, each with the addresses at which this node reaches it. */
+  SortedMap<NodeName, SortedSet<String>> addresses(GroupName group, Moment now);
 }

@@ -66,7 +66,8 @@ public record GroupPeers(
         .map(node -> prefix + node.getKey().text() + "=" + String.join(",", node.getValue()));
   }
 
-  private SortedMap<NodeName, SortedSet<String>> addresses(GroupName group, Moment now) {
+  /** The runners of the group. This node, and one that is not heard, has no address. */
+  public SortedMap<NodeName, SortedSet<String>> addresses(GroupName group, Moment now) {
     SortedMap<NodeName, SortedSet<String>> nodes = new TreeMap<>();
     runners(group, now).forEach(name -> nodes.put(name, new TreeSet<>()));
     for (Path path : paths) {

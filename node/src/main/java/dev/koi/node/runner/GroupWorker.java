@@ -40,6 +40,7 @@ import dev.koi.core.runner.RunnerStep;
 import dev.koi.core.runner.ServerProcess;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.runner.TimerStamps;
+import dev.koi.core.service.DependencyState;
 import dev.koi.core.service.VipAddress;
 import dev.koi.core.tenure.GiveUp;
 import dev.koi.core.tenure.HolderConditions;
@@ -106,6 +107,7 @@ final class GroupWorker implements WorkerState {
   private final GroupReporter reporter;
   private final GroupSuspension suspension;
   private final TimerStamps timers = new TimerStamps();
+  private final Map<ServiceName, Map<String, String>> dependencyVariables = new TreeMap<>();
 
   private GroupAssignment assignment;
   private GroupRunner runner;
@@ -243,6 +245,9 @@ final class GroupWorker implements WorkerState {
             spec.options().replication() == null
                 ? timers.variables(spec.options())
                 : replication.peerVariables(now));
+        if (!spec.options().dependencies().isEmpty()) {
+          variables.putAll(dependencyVariables.getOrDefault(service, Map.of()));
+        }
         return variables;
       }
     }
@@ -630,6 +635,14 @@ final class GroupWorker implements WorkerState {
 
   void checkNow(ServiceName service, Moment now) {
     feed(new RunnerInput.StatusDue(service), now);
+  }
+
+  void setDependencyVariables(ServiceName service, Map<String, String> variables) {
+    dependencyVariables.put(service, variables);
+  }
+
+  void told(ServiceName service, DependencyState state, Moment now) {
+    feed(new RunnerInput.Dependency(service, state), now);
   }
 
   void diskStalled(long launch, Moment now) {

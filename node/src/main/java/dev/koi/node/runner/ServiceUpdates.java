@@ -5,6 +5,7 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.rollout.GroupChange;
 import dev.koi.core.runner.Lack;
 import dev.koi.core.runner.ServiceSpec;
+import dev.koi.core.service.DependencyState;
 import dev.koi.core.time.Moment;
 import java.util.ArrayList;
 import java.util.List;
@@ -159,5 +160,33 @@ public final class ServiceUpdates {
   /** Forgets a step that is done. */
   public void end(GroupName group) {
     supervisor.deliver(supervisor.worker(group), worker -> worker.rollout().end());
+  }
+
+  /** Gives the runner news of a service's dependencies, and the variables that follow from it. */
+  public void tell(
+      GroupName group,
+      ServiceName service,
+      DependencyState state,
+      Map<String, String> variables,
+      Moment now) {
+    GroupWorker worker = supervisor.worker(group);
+    if (worker != null) {
+      worker.setDependencyVariables(service, variables);
+      if (worker.services().lacks(service, state)) {
+        supervisor.deliver(worker, each -> each.told(service, state, now));
+      }
+    }
+  }
+
+  /** Whether a failure of this service waits for such news. */
+  public boolean isInDoubt(GroupName group, ServiceName service) {
+    GroupWorker worker = supervisor.worker(group);
+    return worker != null && worker.services().isInDoubt(service);
+  }
+
+  /** What the service's last status has printed after {@code KOI_USABLE}; null if nothing. */
+  public @Nullable String usable(GroupName group, ServiceName service) {
+    GroupWorker worker = supervisor.worker(group);
+    return worker == null ? null : worker.services().usable(service);
   }
 }

@@ -90,7 +90,9 @@ final class ProofViews {
   static Problem problem(ProofStanding gap, String groups, String node) {
     Evidence evidence = gap.evidence();
     String next;
-    if (gap.state() == State.MISSING && evidence.detail().isEmpty()) {
+    if (evidence.kind() == Evidence.Kind.OWNER) {
+      next = "wait a few seconds, or see the database's own problem";
+    } else if (gap.state() == State.MISSING && evidence.detail().isEmpty()) {
       next = "wait a few seconds";
     } else if (evidence.kind() == Evidence.Kind.START) {
       next = "see the log there, and correct that before koinode or the machine restarts";
@@ -114,6 +116,7 @@ final class ProofViews {
     return switch (kind) {
       case CLIENT -> ("the master of " + group + " serves a new client " + subject).strip();
       case POOLER -> "the pooler of " + group + " on " + subject + " serves a new client";
+      case OWNER -> "the master of " + group + " admits the user " + subject;
       case SUCCESSOR -> "it could take over " + group;
       case STANDBY -> "the standby " + subject + " of " + group + " accepts a new client";
       case FIREWALL -> "its firewall and routes admit the recent clients of " + group;

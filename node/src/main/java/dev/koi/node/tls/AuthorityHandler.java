@@ -87,6 +87,16 @@ public final class AuthorityHandler implements RequestHandler {
     return Set.of(Command.TLS_REPORT, Command.TLS_ORDER);
   }
 
+  /** Null if this node has no replica of the store, or the cluster no authority. */
+  public @Nullable TlsState state() {
+    return stored.get();
+  }
+
+  /** On the leader, the addresses at which the other nodes reach this one. */
+  public List<String> addressesOf(Peer node, Moment now) {
+    return reports(now).addressesOf(node);
+  }
+
   /** That of this node's replica of the store; 0 if it has none. */
   public long storedVersion() {
     TlsState state = stored.get();

@@ -113,7 +113,11 @@ public final class Definition {
 
   /** With the keys that koi adds to those that the user has written. It is never stored. */
   public Definition effective() {
-    return Defaults.writeOut(new PoolerLinks(this).writeOut());
+    return dependencyLinks().writeOut();
+  }
+
+  DependencyLinks dependencyLinks() {
+    return new DependencyLinks(Defaults.writeOut(new PoolerLinks(this).writeOut()));
   }
 
   /** Where each service begins in the user's file, by {@link ServiceDefinition#place}. */

@@ -96,6 +96,9 @@ public final class DefinitionParser {
     if (mistakes.isEmpty()) { // a service with a mistake may be incomplete
       mistakes.addAll(new PoolerLinks(definition).mistakes());
     }
+    if (mistakes.isEmpty()) {
+      mistakes.addAll(definition.dependencyLinks().mistakes());
+    }
     mistakes.addAll(Defaults.missingKeys(definition));
     int bytes = definition.text().getBytes(StandardCharsets.UTF_8).length;
     if (bytes > Definition.MAX_BYTES) {

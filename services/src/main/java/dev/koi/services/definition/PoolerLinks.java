@@ -1,14 +1,11 @@
 package dev.koi.services.definition;
 
-import dev.koi.config.Closest;
 import dev.koi.config.info.Entries;
 import dev.koi.config.info.Entry;
 import dev.koi.config.info.Mistake;
-import dev.koi.core.name.GroupName;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,40 +19,16 @@ final class PoolerLinks {
   private static final String SERVERS = "servers";
   private static final String PASSWORD = "secrets/pooler";
 
-  private record Service(GroupName group, Entry entry) {
-    String place() {
-      return group + "/" + Entries.text(entry);
-    }
-
-    boolean isOf(String template) {
-      return template.equals(Entries.find(entry.children(), DefinitionTree.TEMPLATE));
-    }
-
-    Optional<Entry> key(String name) {
-      return entry.children().stream().filter(each -> nameOf(each).equals(name)).findFirst();
-    }
-
-    Stream<Entry> onSingleNodes(String... names) {
-      return Entries.inside(entry.children(), DefinitionTree.NODE).stream()
-          .filter(each -> List.of(names).contains(nameOf(each)));
-    }
-
-    Stream<Entry> anywhere(String... names) {
-      return Stream.concat(
-          Stream.of(names).flatMap(name -> key(name).stream()), onSingleNodes(names));
-    }
-  }
-
-  private record Link(Service pooler, Service database) {}
+  private record Link(DefinedService pooler, DefinedService database) {}
 
   private final Definition definition;
-  private final List<Service> services = new ArrayList<>();
+  private final List<DefinedService> services;
   private final List<Link> links = new ArrayList<>();
   private final List<Mistake> mistakes = new ArrayList<>();
 
   PoolerLinks(Definition definition) {
     this.definition = definition;
-    definition.forEachService((group, entry) -> services.add(new Service(group, entry)));
+    this.services = DefinedService.allOf(definition);
     services.stream().filter(each -> each.isOf("pgbouncer")).forEach(this::link);
     services.stream().filter(each -> each.isOf("postgresql")).forEach(this::checkDatabase);
   }
@@ -72,7 +45,7 @@ final class PoolerLinks {
         (group, entry) ->
             DefinitionTree.override(
                 entry.children(),
-                keysOf(new Service(group, entry).place()).stream()
+                keysOf(new DefinedService(group, entry).place()).stream()
                     .map(key -> Entries.at(key, entry.at()))
                     .toList()));
   }
@@ -80,7 +53,7 @@ final class PoolerLinks {
   private List<Entry> keysOf(String place) {
     List<Entry> keys = new ArrayList<>();
     for (Link link : links) {
-      Service database = link.database();
+      DefinedService database = link.database();
       if (link.pooler().place().equals(place)) {
         keys.add(Entries.value(DATABASE, database.place()));
         database.key(PORT).ifPresent(p -> keys.add(Entries.value(SERVER_PORT, Entries.text(p))));
@@ -99,17 +72,17 @@ final class PoolerLinks {
     return keys;
   }
 
-  private Stream<Service> poolersOf(Service database) {
+  private Stream<DefinedService> poolersOf(DefinedService database) {
     return links.stream().filter(link -> link.database().equals(database)).map(Link::pooler);
   }
 
-  private List<Entry> passwords(Service database) {
+  private List<Entry> passwords(DefinedService database) {
     return Stream.concat(Stream.of(database), poolersOf(database))
         .flatMap(each -> each.key(PASSWORD).stream())
         .toList();
   }
 
-  private void link(Service pooler) {
+  private void link(DefinedService pooler) {
     pooler.onSingleNodes(DATABASE).forEach(this::refuseOnOneNode);
     Entry key = pooler.key(DATABASE).orElse(null);
     if (key == null) {
@@ -125,11 +98,9 @@ final class PoolerLinks {
         .forEach(other -> error(other, "remove " + other.key() + ": `database` takes its place"));
     pooler.onSingleNodes(PORT, PASSWORD).forEach(this::refuseOnOneNode);
     String name = Entries.text(key);
-    List<Service> named =
-        services.stream()
-            .filter(each -> name.equals(each.place()) || name.equals(Entries.text(each.entry())))
-            .toList();
-    List<Service> databases = named.stream().filter(each -> each.isOf("postgresql")).toList();
+    List<DefinedService> named = services.stream().filter(each -> each.isNamed(name)).toList();
+    List<DefinedService> databases =
+        named.stream().filter(each -> each.isOf("postgresql")).toList();
     if (databases.size() == 1) {
       links.add(new Link(pooler, databases.getFirst()));
     } else {
@@ -137,25 +108,18 @@ final class PoolerLinks {
     }
   }
 
-  private String whyNotFound(String name, List<Service> named, List<Service> databases) {
+  private String whyNotFound(
+      String name, List<DefinedService> named, List<DefinedService> databases) {
     if (!databases.isEmpty()) {
-      return "several groups have a service %s; write %s"
-          .formatted(
-              name, databases.stream().map(Service::place).collect(Collectors.joining(" or ")));
+      return DefinedService.ambiguous(name, databases);
     }
     if (!named.isEmpty()) {
       return name + " is not a service of the template postgresql";
     }
-    Stream<String> known =
-        services.stream()
-            .filter(each -> each.isOf("postgresql"))
-            .map(each -> name.contains("/") ? each.place() : Entries.text(each.entry()));
-    return "the definition has no service "
-        + name
-        + Closest.to(name, known).map(meant -> "; did you mean " + meant + "?").orElse("");
+    return DefinedService.unknown(name, services.stream().filter(each -> each.isOf("postgresql")));
   }
 
-  private void checkDatabase(Service database) {
+  private void checkDatabase(DefinedService database) {
     database
         .anywhere(GROUPS)
         .forEach(key -> error(key, "koi sets " + GROUPS + "; give the pooler the key `database`"));
@@ -185,12 +149,11 @@ final class PoolerLinks {
     return file.children().stream().map(each -> Entries.text(each).strip()).toList();
   }
 
-  private static String nameOf(Entry entry) {
-    return DefinitionTree.isFile(entry) ? Entries.text(entry) : entry.key();
-  }
-
   private void refuseOnOneNode(Entry key) {
-    error(key, nameOf(key) + " is the same on all nodes if a pooler has the key `database`");
+    error(
+        key,
+        DefinedService.nameOf(key)
+            + " is the same on all nodes if a pooler has the key `database`");
   }
 
   private void error(Entry entry, String text) {

@@ -180,6 +180,8 @@ final class ServiceParser {
         files.add(Entries.text(entry));
       } else if (entry.key().equals(DefinitionTree.TEMPLATE)) {
         template = entry;
+      } else if (DependencyLinks.KEYS.contains(entry.key())) {
+        continue; // their values are checked with the services that they name
       } else if (!entry.key().equals(DefinitionTree.PRIORITY)) {
         keys.add(entry);
       } else if (!Entries.text(entry).matches("[0-9]{1,2}")) {

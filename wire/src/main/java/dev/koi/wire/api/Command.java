@@ -126,6 +126,7 @@ public enum Command {
   BACKUP_LIST("backup list", NODE, ORDER, 4, NOTHING, "the backups that one node can read"),
   IMPACT("impact", NODE, ORDER, 6, NOTHING, "what one node's services would lose"),
   TIMER_RUNS("timer runs", NODE, ORDER, 6, A_GROUP, "when a group's persistent timers last ran"),
+  USABLE("usable", LEADER, ORDER, 7, NOTHING, "whether applications may use some services"),
   TLS_REPORT(
       "tls report", LEADER, ORDER, 6, NOTHING, "the certificates that one node's servers use"),
   TLS_ORDER("tls order", LEADER, ORDER, 6, NOTHING, "renew certificates, or replace the authority"),
@@ -235,6 +236,7 @@ public enum Command {
         || this == DEFINITION_NODE
         || this == IMPACT
         || this == LOGS
+        || this == USABLE
         || this == TLS_REPORT
         || this == TLS_ORDER
         || this == TIMER_RUNS;

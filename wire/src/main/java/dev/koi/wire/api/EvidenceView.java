@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * One of the proofs behind the verdict OK.
  *
- * @param kind client, pooler, successor, standby, firewall, guards, start or checks
+ * @param kind client, pooler, owner, successor, standby, firewall, guards, start or checks
  * @param node that has made it; null if no node can
  * @param group null for a proof about the whole node
  * @param state proven, missing, old, failed or unprovable

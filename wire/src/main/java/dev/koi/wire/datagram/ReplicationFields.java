@@ -214,6 +214,9 @@ public final class ReplicationFields {
                           .setName(name)
                           .setDigest(digest)));
     }
+    if (facts.usable() != null) {
+      b.setUsable(facts.usable());
+    }
     if (facts.lastBackup() != null) {
       b.setLastBackup(facts.lastBackup());
     }
@@ -234,7 +237,9 @@ public final class ReplicationFields {
         p.hasArchiverFailing() ? Boolean.valueOf(p.getArchiverFailing()) : null,
         p.getSetAsideList(),
         p.getSoleCopiesList(),
-        p.getWithoutBackups());
+        p.getWithoutBackups(),
+        false,
+        p.getUsable().isEmpty() ? null : p.getUsable());
   }
 
   private static ReplicationProto.ReplicaReport.State state(ReplicaReport.State state) {

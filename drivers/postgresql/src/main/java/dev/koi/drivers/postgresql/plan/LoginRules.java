@@ -73,7 +73,7 @@ public final class LoginRules {
    * A row has the rule's possible ports and its servers, each of which may have a port of its own.
    */
   private static boolean anyAnswers(String row, BiPredicate<String, Integer> answers) {
-    for (String server : Text.after(row, " ").strip().split("[ ,]+")) {
+    for (String server : Text.after(row, " ").strip().split("[ ,]+", -1)) {
       Matcher parts = WITH_PORT.matcher(server);
       if (parts.matches()) {
         String ports = parts.group(2) == null ? Text.before(row, " ") : parts.group(2);
