@@ -301,9 +301,15 @@ final class Turn {
     return prune(launched.withSessions(sessions, service.pruning()));
   }
 
+  /** One service can be demoted while its group stays master. */
+  private boolean staysPromoted(ServiceRun service) {
+    Phase phase = service.phase();
+    return wantsPromoted(service) && !(phase instanceof Phase.Orderly || phase instanceof Phase.Rescuing);
+  }
+
   private PackageAdapter.Role role(ServiceRun service) {
     if (service.promotion() != null) {
-      return wantsPromoted(service) ? PackageAdapter.Role.OWNER : PackageAdapter.Role.SUSPECT;
+      return staysPromoted(service) ? PackageAdapter.Role.OWNER : PackageAdapter.Role.SUSPECT;
     }
     return service.isStray() ? PackageAdapter.Role.SUSPECT : PackageAdapter.Role.STANDBY;
   }
@@ -324,7 +330,7 @@ final class Turn {
 
   private Map<String, String> environment(ServiceRun service, Action action) {
     Promotion promotion = service.promotion();
-    boolean promoted = promotion != null && wantsPromoted(service) && !goal.isSuspended();
+    boolean promoted = promotion != null && staysPromoted(service) && !goal.isSuspended();
     Map<String, String> environment = service.spec().environment(settings);
     environment.put("KOI_IS_PROMOTED", promoted ? "1" : "0");
     // The last promote may have ended in this very step.

@@ -200,8 +200,22 @@ class DependencyRulesTest {
       String name, int priority, ServiceType type, Dependencies needs, @Nullable ServiceRole role) {
     var options =
         new ServiceOptions(
-            type, null, Map.of(), role, Map.of(), null, 1, 1, null, List.of(), Map.of(), null, false,
-            Probing.DEFAULT, null, needs);
+            type,
+            null,
+            Map.of(),
+            role,
+            Map.of(),
+            null,
+            1,
+            1,
+            null,
+            List.of(),
+            Map.of(),
+            null,
+            false,
+            Probing.DEFAULT,
+            null,
+            needs);
     return Stage.spec(name, priority, Map.of(), false).with(options).adapted(false, "");
   }
 

@@ -48,7 +48,8 @@ class DependencyLinksTest {
   }
 
   private static Dependencies needs(Definition definition, String node) {
-    ServiceConf conf = ServiceConf.of(service(definition, "shop", node).keys());
+    ServiceConf conf =
+        ServiceConf.parse("", Entries.write(service(definition, "shop", node).keys()));
     assertThat(conf.errors()).isEmpty();
     return conf.options().dependencies();
   }
@@ -57,8 +58,10 @@ class DependencyLinksTest {
     return DeclaredDatabases.of(definition).login(null, null).password();
   }
 
-  private static String url(String text, @Nullable String name, String driver, @Nullable String file) {
-    DatabaseLogin login = DeclaredDatabases.of(parse(text)).login(name, DatabaseDriver.parse(driver));
+  private static String url(
+      String text, @Nullable String name, String driver, @Nullable String file) {
+    DatabaseLogin login =
+        DeclaredDatabases.of(parse(text)).login(name, DatabaseDriver.parse(driver));
     return ConnectionString.of(login, List.of("192.0.2.1", "2001:db8::2"), file);
   }
 
@@ -79,7 +82,8 @@ class DependencyLinksTest {
 
   @Test
   void whatTheNodesHaveInstalledCanBeAppliedAgain() {
-    Definition effective = applied(SHOP.replaceAll("group pool.*", ""), Definition.EMPTY).effective();
+    Definition effective =
+        applied(SHOP.replaceAll("group pool.*", ""), Definition.EMPTY).effective();
     assertThat(parse(effective.text()).effective().text()).isEqualTo(effective.text());
   }
 
@@ -87,7 +91,8 @@ class DependencyLinksTest {
   void aPoolerIsAwaitedWithItsDatabase() {
     Definition definition = parse(SHOP.replace("uses postgresql", "after pgbouncer"));
     assertThat(needs(definition, "a").after())
-        .containsExactly(Dependency.parse("default/postgresql@-"), Dependency.parse("pool/pgbouncer"));
+        .containsExactly(
+            Dependency.parse("default/postgresql@-"), Dependency.parse("pool/pgbouncer"));
     assertThat(needs(definition, "a").login()).isNull();
   }
 
@@ -137,7 +142,8 @@ class DependencyLinksTest {
 
   @Test
   void aPasswordOfTheUserIsNeitherGeneratedNorReplaced() {
-    String text = SHOP.replace("database shop", "database shop  secret secrets/owner { text mine }");
+    String text =
+        SHOP.replace("database shop", "database shop  secret secrets/owner { text mine }");
     Definition definition = applied(text, applied(SHOP, Definition.EMPTY));
     assertThat(password(definition)).isEqualTo("mine");
     assertThat(definition.text()).doesNotContain("generated");
@@ -151,14 +157,16 @@ class DependencyLinksTest {
     assertThat(DatabaseState.awaitingRestore(old)).isEmpty();
     Definition waiting = DatabaseState.carriedOver(old, Definition.EMPTY, true);
     assertThat(password(waiting)).isEqualTo(password(old));
-    assertThat(DatabaseState.awaitingRestore(applied(SHOP, waiting))).containsExactly("default/postgresql");
+    assertThat(DatabaseState.awaitingRestore(applied(SHOP, waiting)))
+        .containsExactly("default/postgresql");
 
     Definition restored = DatabaseState.restored(waiting, GroupName.DEFAULT).orElseThrow();
     assertThat(restored.text()).isEqualTo(old.text());
     assertThat(DatabaseState.carriedOver(waiting, restored, true).text()).isEqualTo(old.text());
     Definition begun = DatabaseState.begun(waiting, null);
     assertThat(applied(SHOP, begun).text()).contains("await_restore false");
-    assertThat(DatabaseState.awaitingRestore(DatabaseState.carriedOver(begun, Definition.EMPTY, true)))
+    assertThat(
+            DatabaseState.awaitingRestore(DatabaseState.carriedOver(begun, Definition.EMPTY, true)))
         .hasSize(1);
   }
 
@@ -174,7 +182,8 @@ class DependencyLinksTest {
   void aFileWithoutTheNewKeysIsNotChanged() {
     Definition plain = parse(DATABASE.replace("  database shop", ""));
     assertThat(DatabaseState.concerns(plain)).isFalse();
-    assertThat(DatabaseState.carriedOver(plain, Definition.EMPTY, true).text()).isEqualTo(plain.text());
+    assertThat(DatabaseState.carriedOver(plain, Definition.EMPTY, true).text())
+        .isEqualTo(plain.text());
   }
 
   @Test
@@ -199,7 +208,8 @@ class DependencyLinksTest {
         .isEqualTo(
             "jdbc:mariadb://192.0.2.10:3307/shop?user=shop&password=none&connectTimeout=3000"
                 + "&socketTimeout=30000&sslMode=verify-full&serverSslCert=ca.crt");
-    assertThat(url(mariadb, "db", "plain", null)).isEqualTo("mysql://shop:none@192.0.2.10:3307/shop");
+    assertThat(url(mariadb, "db", "plain", null))
+        .isEqualTo("mysql://shop:none@192.0.2.10:3307/shop");
     assertThatThrownBy(() -> url(mariadb.lines().findFirst().orElseThrow(), null, "jdbc", null))
         .hasMessageContaining("needs one address");
   }
