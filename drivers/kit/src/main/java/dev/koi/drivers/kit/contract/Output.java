@@ -24,6 +24,11 @@ public interface Output {
     line("KOI_REPAIRED " + text.replace('\n', ' '));
   }
 
+  /** Says in a master's {@code status} that applications may use it. */
+  default void usable(String token) {
+    line("KOI_USABLE " + token);
+  }
+
   /** What a server has said to a probe or to {@code prepare}. It goes only to the daemon's log. */
   default void quote(String text) {
     line("KOI_QUOTE " + text.replace('\n', ' '));

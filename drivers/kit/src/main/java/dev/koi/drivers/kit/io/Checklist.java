@@ -29,10 +29,17 @@ public final class Checklist {
    *
    * @param name names its files
    * @param subject completes the sentence "koi cannot check ..."
+   * @param input one line. When it changes, the last result is dropped and the check is due.
    * @param check logs in anew, restores what is koi's own, and throws if it cannot tell. Its
-   *     findings stand until it has run again. Its repairs and other lines are printed once.
+   *     findings and {@link Output#usable} stand until it has run again. Its repairs and other
+   *     lines are printed once.
    */
-  public record Item(String name, String subject, Duration period, Consumer<Output> check) {
+  public record Item(
+      String name, String subject, Duration period, String input, Consumer<Output> check) {
+    public Item(String name, String subject, Duration period, Consumer<Output> check) {
+      this(name, subject, period, "", check);
+    }
+
     public Item(String name, String subject, Consumer<Output> check) {
       this(name, subject, PERIOD, check);
     }
@@ -68,8 +75,9 @@ public final class Checklist {
     for (Item item : items) {
       Path file = file(conditions, item.name());
       Result last = results.computeIfAbsent(item.name(), _ -> load(file));
-      if (!last.situation().equals(situation)) {
-        last = new Result(situation, List.of(), Duration.ZERO, "");
+      String wanted = item.input().isEmpty() ? situation : situation + " " + item.input();
+      if (!last.situation().equals(wanted)) {
+        last = new Result(wanted, List.of(), Duration.ZERO, "");
       }
       last.lines().forEach(out::line);
       Long since = runningSince.get(item.name());
@@ -114,9 +122,11 @@ public final class Checklist {
 
   private Result run(Invocation call, Item item, Result last) {
     List<Finding> findings = new ArrayList<>();
+    List<String> lines = new ArrayList<>();
+    Output stored = lines::add;
     String failure = "";
     try {
-      item.check().accept(collecting(findings));
+      item.check().accept(collecting(findings, stored));
     } catch (RuntimeException e) {
       failure = e instanceof Failure known ? known.text() : e.toString();
       if (last.failure().isEmpty()) {
@@ -125,8 +135,6 @@ public final class Checklist {
       }
       findings.add(cannotCheck(call, item, failure));
     }
-    List<String> lines = new ArrayList<>();
-    Output stored = lines::add;
     findings.forEach(stored::finding);
     // A check is repeated sooner while it finds a problem, so that a correction shows soon.
     Duration pause = item.period();
@@ -136,7 +144,7 @@ public final class Checklist {
     return new Result(last.situation(), lines, pause, failure);
   }
 
-  private Output collecting(List<Finding> findings) {
+  private Output collecting(List<Finding> findings, Output stored) {
     return new Output() {
       @Override
       public void line(String text) {
@@ -146,6 +154,11 @@ public final class Checklist {
       @Override
       public void finding(Finding finding) {
         findings.add(finding);
+      }
+
+      @Override
+      public void usable(String token) {
+        stored.usable(token);
       }
     };
   }

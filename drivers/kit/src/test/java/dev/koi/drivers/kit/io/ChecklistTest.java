@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ChecklistTest {
   @TempDir Path folder;
   private long now;
+  private String input = "";
   private Checklist list = new Checklist(() -> now);
   private Consumer<Output> check =
       out -> out.finding(Finding.problem("SLOT_LEFT", "A slot is left", "drop it"));
@@ -31,7 +32,7 @@ class ChecklistTest {
         lines::add,
         new Conditions(folder, folder),
         situation,
-        List.of(new Checklist.Item("slots", "the slots", Duration.ofHours(1), check)));
+        List.of(new Checklist.Item("slots", "the slots", Duration.ofHours(1), input, check)));
     return String.join("\n", lines);
   }
 
@@ -58,6 +59,18 @@ class ChecklistTest {
     assertThat(afterACheck()).isEqualTo("KOI_REPAIRED the slot");
     awaitChecks();
     assertThat(status("primary")).isEmpty();
+  }
+
+  @Test
+  void aPassedLoginStandsUntilItsInputChanges() {
+    check = out -> out.usable("one");
+    afterACheck();
+    assertThat(status("primary")).isEqualTo("KOI_USABLE one");
+    input = "two";
+    check = out -> out.usable("two");
+    assertThat(status("primary")).isEmpty();
+    awaitChecks();
+    assertThat(status("primary")).isEqualTo("KOI_USABLE two");
   }
 
   @Test

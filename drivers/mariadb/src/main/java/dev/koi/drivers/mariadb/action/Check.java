@@ -3,6 +3,7 @@ package dev.koi.drivers.mariadb.action;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.DatabaseOwner;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.mariadb.facts.ServerOptions;
@@ -10,6 +11,7 @@ import dev.koi.drivers.mariadb.io.Configuration;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.Marker;
+import dev.koi.drivers.mariadb.io.OwnerAccount;
 import dev.koi.drivers.mariadb.io.Repository;
 import dev.koi.drivers.mariadb.io.Server;
 import dev.koi.drivers.mariadb.plan.SettingsRules;
@@ -93,6 +95,13 @@ public record Check(Instance db) {
         && new Server(db).isReady()) {
       warnOfPlainClients();
     }
+    Server server = new Server(db);
+    new DatabaseOwner(db.call())
+        .validate(
+            db.out(),
+            new OwnerAccount(
+                db, () -> server.isRunning() ? server.connect() : server.connectToOutside()),
+            () -> server.isPrimary() || (!db.has(Marker.KOI_MEMBER) && server.runsOutside()));
   }
 
   /** Without the performance schema, the server does not say which sessions use TLS. */

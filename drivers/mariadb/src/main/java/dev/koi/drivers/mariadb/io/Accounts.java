@@ -113,14 +113,7 @@ public record Accounts(Instance db, Connection session) {
     if (stored().contains(account) && works(account)) {
       return;
     }
-    try {
-      setPassword(account);
-    } catch (Failure e) {
-      if (Connection.codeOf(e) != PREVENTED_BY_OPTION) {
-        throw e;
-      }
-      setPasswordWithoutValidation(account);
-    }
+    allowingHashes(() -> setPassword(account));
     session.run("ALTER USER " + Sql.account(account) + " " + AccountRules.UNRESTRICTED);
     AccountRules.moreRights(account).forEach(right -> session.run(right.grantTo(account)));
   }
@@ -129,11 +122,19 @@ public record Accounts(Instance db, Connection session) {
    * With a password plugin, the server takes a hash only while this variable is off. The clear
    * password is no alternative: a plugin may refuse it as used before, and an audit may log it.
    */
-  private void setPasswordWithoutValidation(String account) {
+  void allowingHashes(Runnable setPassword) {
+    try {
+      setPassword.run();
+      return;
+    } catch (Failure e) {
+      if (Connection.codeOf(e) != PREVENTED_BY_OPTION) {
+        throw e;
+      }
+    }
     db.set(Marker.VALIDATION_RELAXED);
     try {
       session.run("SET GLOBAL strict_password_validation = OFF");
-      setPassword(account);
+      setPassword.run();
     } finally {
       restoreValidation();
     }

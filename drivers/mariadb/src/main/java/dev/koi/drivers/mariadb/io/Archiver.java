@@ -24,6 +24,10 @@ public record Archiver(Instance db) {
   private ArchivedTerm archive() {
     Repository repository = new Repository(db);
     repository.claim();
+    if (repository.awaitsRestore()) {
+      throw new Failure(
+          "the database is empty, and " + repository.folder() + " has the backups of another one");
+    }
     List<String> promotion = Text.fields("the promotion", db.read(Marker.PROMOTION), 2);
     String name = promotion.get(0);
     Path folder = repository.term(name);

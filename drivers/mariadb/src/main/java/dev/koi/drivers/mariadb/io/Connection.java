@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 
 /** A session with a server. An answer that is late closes it. */
 public final class Connection implements AutoCloseable {
@@ -116,33 +117,48 @@ public final class Connection implements AutoCloseable {
     return open(db, host, Identities.SHARED_ACCOUNT, seconds, false);
   }
 
-  /** During a roll-out, a server may require TLS although this node's own settings do not. */
+  /** Logs in as an application's user, at an address of this machine. */
+  static Connection asClient(
+      Instance db, String host, int port, String user, String password, int seconds) {
+    return open(
+        db, () -> dial(host, port, seconds, false), user, password, Optional.empty(), seconds);
+  }
+
   private static Connection open(
       Instance db, String host, String account, int seconds, boolean checksName) {
-    Optional<Path> authority = db.authority();
-    Connection first = dial(db, host, seconds, checksName);
+    Supplier<Connection> dialer = () -> dial(host, db.port(), seconds, checksName);
+    return open(db, dialer, account, db.password(), db.authority(), seconds);
+  }
+
+  /** During a roll-out, a server may require TLS although this node's own settings do not. */
+  private static Connection open(
+      Instance db,
+      Supplier<Connection> dialer,
+      String account,
+      String password,
+      Optional<Path> authority,
+      int seconds) {
+    Connection first = dialer.get();
     try {
-      return first.begin(
-          account, db.password(), authority, TlsRules.isRequired(db.call()), "", seconds);
+      return first.begin(account, password, authority, TlsRules.isRequired(db.call()), "", seconds);
     } catch (Failure e) {
       if (first.isEncrypted || !first.offersTls || !NEEDS_TLS.contains(codeOf(e))) {
         throw e;
       }
-      return dial(db, host, seconds, checksName)
-          .begin(account, db.password(), authority, true, "", seconds);
+      return dialer.get().begin(account, password, authority, true, "", seconds);
     }
   }
 
-  private static Connection dial(Instance db, String host, int seconds, boolean checksName) {
+  private static Connection dial(String host, int port, int seconds, boolean checksName) {
     Socket socket = new Socket();
     try {
       socket.setTcpNoDelay(true);
-      socket.connect(new InetSocketAddress(host, db.port()), seconds * 1000);
+      socket.connect(new InetSocketAddress(host, port), seconds * 1000);
       Packets packets = new Packets(socket, socket.getInputStream(), socket.getOutputStream());
       return new Connection(packets, host, socket.getLocalAddress().getHostAddress(), checksName);
     } catch (IOException e) {
       throw new Failure(
-          "Cannot connect to port " + db.port() + " of " + host + ": " + e.getMessage(), e);
+          "Cannot connect to port " + port + " of " + host + ": " + e.getMessage(), e);
     }
   }
 

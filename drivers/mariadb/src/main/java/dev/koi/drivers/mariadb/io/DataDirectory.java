@@ -42,11 +42,21 @@ public record DataDirectory(Instance db) {
     return hasDatabase() && db.has(Marker.KOI_MEMBER) && !db.has(Marker.INSTALLING);
   }
 
+  /** Whether it has no schema but the server's and the probe's. */
+  public boolean isEmpty() {
+    return !hasSchemaBesides(db.data(), "koi_probe");
+  }
+
   static boolean hasUserSchema(Path data) {
+    return hasSchemaBesides(data, "");
+  }
+
+  private static boolean hasSchemaBesides(Path data, String ignored) {
     return Disk.anyName(
         data,
         name ->
             !name.startsWith(".")
+                && !name.equals(ignored)
                 && !SYSTEM_FOLDERS.contains(name)
                 && Files.isDirectory(data.resolve(name))
                 && (!name.equals("test")

@@ -56,6 +56,8 @@ public enum Marker {
   SIZES_POOL,
   /** Whether the backup folder has any backup, also one that does not lead to the present. */
   HAS_BACKUPS,
+  /** Whether this primary was empty at the last look, and that folder had another's backups. */
+  AWAITS_RESTORE,
   /** The probe was set up on this primary. */
   PROBED,
   /** A hard link to the index of the relay log that the driver has begun. */

@@ -3,6 +3,7 @@ package dev.koi.drivers.mariadb.io;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.policy.DeclaredDatabase;
 import dev.koi.drivers.mariadb.facts.ArchivedTerm;
 import dev.koi.drivers.mariadb.facts.BackupSet;
 import dev.koi.drivers.mariadb.facts.GtidState;
@@ -90,6 +91,19 @@ public record Repository(Instance db) {
 
   void recordGap(Path term, GtidState resumed) {
     Instance.store(term.resolve(RESUMED), resumed.text() + "\n");
+  }
+
+  /**
+   * Whether the primary is empty, and this folder has another database's backups. Its log is then
+   * not archived, because a restore to the latest state would take that for the newest history.
+   */
+  public boolean awaitsRestore() {
+    if (new DeclaredDatabase(db.call()).hasBegun() || !new DataDirectory(db).isEmpty()) {
+      return false;
+    }
+    try (Connection session = new Server(db).connect()) {
+      return RestorePlanner.hasForeign(backups(), Server.applied(session));
+    }
   }
 
   public boolean isClaimed() {

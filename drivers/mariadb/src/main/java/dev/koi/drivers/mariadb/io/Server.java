@@ -107,6 +107,16 @@ public record Server(Instance db) {
               "The socket %s has been removed. Run `koi stop %2$s` and `koi start %2$s`."
                   .formatted(socket, db.call().node())));
     }
+    return connect(socket, seconds);
+  }
+
+  /** For a server that koi has not started. */
+  public Connection connectToOutside() {
+    Configuration configuration = new Configuration(db);
+    return connect(configuration.socket(configuration.options()), 10);
+  }
+
+  private Connection connect(Path socket, int seconds) {
     Connection session = Connection.local(socket, seconds);
     try {
       String data = session.row("SELECT @@datadir AS data").text("data");

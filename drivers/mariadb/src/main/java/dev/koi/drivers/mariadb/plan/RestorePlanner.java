@@ -48,6 +48,16 @@ public final class RestorePlanner {
     };
   }
 
+  /** Whether one is of another database. Each promotion has a server id of its own. SAFETY Q4. */
+  public static boolean hasForeign(List<BackupSet> backups, GtidState history) {
+    return backups.stream()
+        .anyMatch(
+            backup ->
+                backup.state().entries().stream()
+                    .filter(Identities::isOfKoi)
+                    .noneMatch(history::knowsWriter));
+  }
+
   private static long seconds(String time) {
     try {
       return OffsetDateTime.parse(time).toEpochSecond();

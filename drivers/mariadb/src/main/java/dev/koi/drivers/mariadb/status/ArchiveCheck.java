@@ -4,12 +4,14 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
+import dev.koi.drivers.kit.policy.DeclaredDatabase;
 import dev.koi.drivers.mariadb.facts.ArchivedRun;
 import dev.koi.drivers.mariadb.facts.ArchivedTerm;
 import dev.koi.drivers.mariadb.facts.BackupSet;
 import dev.koi.drivers.mariadb.facts.GtidState;
 import dev.koi.drivers.mariadb.io.ArchivedLogs;
 import dev.koi.drivers.mariadb.io.Archiver;
+import dev.koi.drivers.mariadb.io.DataDirectory;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.Marker;
 import dev.koi.drivers.mariadb.io.Repository;
@@ -34,6 +36,14 @@ record ArchiveCheck(Instance db) {
     if (db.conditions().hasLasted("archived", SILENCE, outcome) && db.has(Marker.ARCHIVE_ERROR)) {
       error = "the backup folder does not answer";
     }
+    DeclaredDatabase declared = new DeclaredDatabase(db.call());
+    boolean awaitsRestore = db.read(Marker.AWAITS_RESTORE).equals("true");
+    if (awaitsRestore && !declared.mustAwaitRestore()) {
+      db.out()
+          .finding(
+              declared.awaitsRestore(
+                  "it is empty, and its backup folder has the backups of another one"));
+    }
     if (!db.read(Marker.LAST_BACKUP).isEmpty()) {
       db.out().line("KOI_BACKUP " + db.read(Marker.LAST_BACKUP));
       db.out().line("KOI_FIRST_BACKUP automatic");
@@ -56,7 +66,7 @@ record ArchiveCheck(Instance db) {
                       "unless one is in progress, run `koi replica backup" + db.groupOption() + "`")
                   .fromLevel(5, db.call()));
     }
-    db.out().line("KOI_ARCHIVER " + (error.isEmpty() ? "ok" : "failing"));
+    db.out().line("KOI_ARCHIVER " + (error.isEmpty() && !awaitsRestore ? "ok" : "failing"));
     if (!error.isEmpty()) {
       db.out()
           .finding(
@@ -65,6 +75,13 @@ record ArchiveCheck(Instance db) {
                   "The binary log is not archived: " + error,
                   "make " + db.call().get("BACKUP_FOLDER") + " writable for " + Processes.user()));
     }
+  }
+
+  /** Whether the database is empty, and its folder is not known to be without foreign backups. */
+  boolean mayHoldDataToRestore() {
+    return Repository.isConfigured(db)
+        && !db.read(Marker.AWAITS_RESTORE).equals("false")
+        && new DataDirectory(db).isEmpty();
   }
 
   /** The master claims the folder within one period, so a standby that shares it sees that. */
@@ -95,8 +112,15 @@ record ArchiveCheck(Instance db) {
       db.note(Marker.ARCHIVE_ERROR, "");
     }
     try {
-      new Archiver(db).run();
       Repository repository = new Repository(db);
+      boolean awaitsRestore = repository.awaitsRestore();
+      db.note(Marker.AWAITS_RESTORE, awaitsRestore);
+      if (awaitsRestore) {
+        repository.claim();
+        db.note(Marker.ARCHIVE_ERROR, "");
+        return;
+      }
+      new Archiver(db).run();
       List<ArchivedTerm> terms = repository.terms();
       List<ArchivedRun> runs = logs.runs(repository, terms);
       // They are read last, because a backup is recorded before it lets any log expire.

@@ -1,6 +1,7 @@
 package dev.koi.drivers.mariadb.status;
 
 import dev.koi.drivers.kit.io.Checklist;
+import dev.koi.drivers.kit.io.DatabaseOwner;
 import dev.koi.drivers.mariadb.io.Accounts;
 import dev.koi.drivers.mariadb.io.Connection;
 import dev.koi.drivers.mariadb.io.History;
@@ -8,6 +9,7 @@ import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.KeptConnection;
 import dev.koi.drivers.mariadb.io.Marker;
 import dev.koi.drivers.mariadb.io.OwnLogin;
+import dev.koi.drivers.mariadb.io.OwnerAccount;
 import dev.koi.drivers.mariadb.io.ProbeTable;
 import dev.koi.drivers.mariadb.io.Server;
 import java.time.Duration;
@@ -34,7 +36,7 @@ public final class Requirements {
     this.local = local;
   }
 
-  void report(Instance db, boolean isServing, boolean isFollowing) {
+  void report(Instance db, boolean isServing, boolean isReadOnly, boolean isFollowing) {
     List<Checklist.Item> items = new ArrayList<>();
     items.add(item(db, "login", "its own account", own -> new OwnLogin(own).keep(local)));
     items.add(withSession(db, BINARY_LOG, "the binary log", Requirements::keepBinaryLog));
@@ -47,6 +49,14 @@ public final class Requirements {
               (own, session) -> new Accounts(own, session).keep()));
       items.add(withSession(db, "probe", "the probe's table", Requirements::keepProbeTable));
       items.add(withSession(db, EventCheck.NAME, "the scheduled events", EventCheck::run));
+    }
+    if (isServing && !isReadOnly) {
+      new DatabaseOwner(db.call())
+          .report(
+              db.out(),
+              new ArchiveCheck(db)::mayHoldDataToRestore,
+              out -> new OwnerAccount(new Instance(db.call(), out), new Server(db)::connect))
+          .ifPresent(items::add);
     }
     if (isFollowing) {
       items.add(KeyCheck.item(db));

@@ -92,7 +92,7 @@ public final class Status {
     if (isServing) {
       events.noticeChange(db, session);
     }
-    requirements.report(db, isServing, !isPrimary && db.call().hasOtherMaster());
+    requirements.report(db, isServing, isReadOnly, !isPrimary && db.call().hasOtherMaster());
     if (isPrimary) {
       return new PrimaryCheck(db, session, archived, refusals).run(isReadOnly, isFull);
     }

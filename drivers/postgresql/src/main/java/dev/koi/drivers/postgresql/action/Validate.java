@@ -7,6 +7,7 @@ import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
+import dev.koi.drivers.kit.io.DatabaseOwner;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.postgresql.facts.Repositories;
@@ -18,6 +19,7 @@ import dev.koi.drivers.postgresql.io.DataDirectory;
 import dev.koi.drivers.postgresql.io.FormerDirectories;
 import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.Marker;
+import dev.koi.drivers.postgresql.io.OwnerRole;
 import dev.koi.drivers.postgresql.io.PoolerConsole;
 import dev.koi.drivers.postgresql.io.Psql;
 import dev.koi.drivers.postgresql.io.Repository;
@@ -66,6 +68,7 @@ public record Validate(Instance pg) {
     if (adopts && !hasRules) {
       checkLogin(server);
     }
+    new DatabaseOwner(call).validate(pg.out(), new OwnerRole(pg), () -> runsPrimary(server));
     if (pg.parameters().hasStanza()) {
       checkStanza(version);
     } else if (Files.exists(new Backrest(pg).configFile())) {
@@ -90,6 +93,11 @@ public record Validate(Instance pg) {
               + pg.data()
               + ". Pause it, then stop it on each node.");
     }
+  }
+
+  private static boolean runsPrimary(Server server) {
+    return server.isReady()
+        && Psql.answer(server.sql().within(10).run("SELECT pg_is_in_recovery()")).equals("f");
   }
 
   private static void refuse(String reason) {

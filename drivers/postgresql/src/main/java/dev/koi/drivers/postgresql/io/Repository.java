@@ -74,6 +74,18 @@ public final class Repository {
     return Files.exists(stanzaMarker());
   }
 
+  /** Whether the database is empty, and the stanza is not known to be its own. */
+  public boolean mayHoldDataToRestore() {
+    if (!pg.parameters().hasStanza()) {
+      return false;
+    }
+    boolean isOwn =
+        pg.parameters().writesToStanza()
+            && hadStanza()
+            && note().state() != RepositoryNote.State.FOREIGN;
+    return !isOwn && !DataDirectory.hasUserData(pg.data());
+  }
+
   /** Reads all repositories. One counts as failing too if its folder cannot take the stanza. */
   public Repositories readAndCheckFolders() {
     Map<Long, RepositoryOptions> options = backrest.repositories();

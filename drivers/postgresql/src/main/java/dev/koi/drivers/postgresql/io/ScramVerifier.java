@@ -5,13 +5,18 @@ import static java.util.stream.Collectors.joining;
 
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.policy.Checksums;
+import dev.koi.drivers.kit.policy.OwnerFacts.Password;
 import java.net.IDN;
 import java.security.GeneralSecurityException;
+import java.security.MessageDigest;
 import java.security.SecureRandom;
 import java.text.Normalizer;
 import java.util.Base64;
+import java.util.HexFormat;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.crypto.Mac;
 import javax.crypto.SecretKeyFactory;
 import javax.crypto.spec.PBEKeySpec;
@@ -23,6 +28,8 @@ import javax.crypto.spec.SecretKeySpec;
  */
 public final class ScramVerifier {
   private static final int ITERATIONS = 4096;
+  private static final Pattern STORED =
+      Pattern.compile("SCRAM-SHA-256\\$([1-9]\\d{0,8}):([A-Za-z0-9+/]+={0,2})\\$.+");
   private static final Map<String, String> BY_PASSWORD = new ConcurrentHashMap<>();
 
   private ScramVerifier() {}
@@ -38,12 +45,40 @@ public final class ScramVerifier {
         });
   }
 
+  /** Compares a password with a role's rolpassword, which may also be an MD5 hash. */
+  static Password compare(String stored, String role, String password) {
+    Matcher scram = STORED.matcher(stored);
+    String wanted;
+    if (scram.matches()) {
+      byte[] salt = Base64.getDecoder().decode(scram.group(2));
+      wanted = of(password, salt, Integer.parseInt(scram.group(1)));
+    } else if (stored.startsWith("md5")) {
+      wanted = "md5" + md5(password + role);
+    } else {
+      return Password.UNKNOWN;
+    }
+    return stored.equals(wanted) ? Password.SAME : Password.DIFFERENT;
+  }
+
+  private static String md5(String text) {
+    try {
+      return HexFormat.of()
+          .formatHex(MessageDigest.getInstance("MD5").digest(text.getBytes(UTF_8)));
+    } catch (GeneralSecurityException e) {
+      throw new Failure("This Java runtime has no MD5.", e);
+    }
+  }
+
   static String of(String password, byte[] salt) {
+    return of(password, salt, ITERATIONS);
+  }
+
+  private static String of(String password, byte[] salt, int iterations) {
     try {
       byte[] salted =
           SecretKeyFactory.getInstance("PBKDF2WithHmacSHA256")
               .generateSecret(
-                  new PBEKeySpec(normalized(password).toCharArray(), salt, ITERATIONS, 256))
+                  new PBEKeySpec(normalized(password).toCharArray(), salt, iterations, 256))
               .getEncoded();
       Mac mac = Mac.getInstance("HmacSHA256");
       mac.init(new SecretKeySpec(salted, mac.getAlgorithm()));
@@ -52,7 +87,7 @@ public final class ScramVerifier {
       Base64.Encoder base64 = Base64.getEncoder();
       return "SCRAM-SHA-256$%s:%s$%s:%s"
           .formatted(
-              ITERATIONS,
+              iterations,
               base64.encodeToString(salt),
               base64.encodeToString(storedKey),
               base64.encodeToString(serverKey));

@@ -3,6 +3,7 @@ package dev.koi.drivers.postgresql.plan;
 import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.contract.Invocation;
 import dev.koi.drivers.kit.contract.Text;
+import dev.koi.drivers.kit.policy.DeclaredDatabase;
 import dev.koi.drivers.postgresql.facts.RepositoryNote;
 import dev.koi.drivers.postgresql.facts.ServerFacts;
 import java.util.ArrayList;
@@ -319,7 +320,10 @@ public record HealthRules(Invocation call, ServerFacts server) {
                       "POSTGRESQL_STANZA_FOREIGN",
                       "The stanza " + stanza + " holds the backups of another database",
                       "choose another stanza, or bring that database back"
-                          + " with `koi replica restore --to latest`")
+                          + " with `koi replica restore --to latest`"
+                          + (awaitsRestore && new DeclaredDatabase(call).isDeclared()
+                              ? "; `koi database begin` uses this empty one, without backups"
+                              : ""))
                   .noticeUnless(!awaitsRestore);
           case OLDER ->
               Finding.problem(

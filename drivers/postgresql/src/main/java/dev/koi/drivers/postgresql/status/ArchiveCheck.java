@@ -4,6 +4,7 @@ import dev.koi.drivers.kit.contract.Finding;
 import dev.koi.drivers.kit.contract.Output;
 import dev.koi.drivers.kit.io.Conditions;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.policy.DeclaredDatabase;
 import dev.koi.drivers.postgresql.facts.RepositoryNote;
 import dev.koi.drivers.postgresql.facts.RepositoryNote.State;
 import dev.koi.drivers.postgresql.facts.Segments;
@@ -57,6 +58,12 @@ final class ArchiveCheck {
               "POSTGRESQL_REHEARSAL_CLUSTER",
               "This cluster is a rehearsal: it archives no WAL and takes no backups",
               "to keep its data, remove the parameter rehearsal and give it a stanza of its own"));
+      DeclaredDatabase declared = new DeclaredDatabase(pg.call());
+      if (declared.isDeclared()
+          && !declared.mustAwaitRestore()
+          && !declared.isReleased(new Repository(pg)::mayHoldDataToRestore)) {
+        out.finding(declared.awaitsRestore("this rehearsal is still empty"));
+      }
     }
     CopyFolder copy = new CopyFolder(pg);
     if (copy.isComplete()) {

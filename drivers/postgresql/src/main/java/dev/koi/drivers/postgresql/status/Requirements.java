@@ -3,6 +3,7 @@ package dev.koi.drivers.postgresql.status;
 import dev.koi.drivers.kit.contract.Output;
 import dev.koi.drivers.kit.io.Checklist;
 import dev.koi.drivers.kit.io.Checklist.Item;
+import dev.koi.drivers.kit.io.DatabaseOwner;
 import dev.koi.drivers.postgresql.facts.RepositoryNote;
 import dev.koi.drivers.postgresql.facts.ServerFacts;
 import dev.koi.drivers.postgresql.io.ConnectedClients;
@@ -11,6 +12,7 @@ import dev.koi.drivers.postgresql.io.Instance;
 import dev.koi.drivers.postgresql.io.LogRotation;
 import dev.koi.drivers.postgresql.io.MasterView;
 import dev.koi.drivers.postgresql.io.Monitor;
+import dev.koi.drivers.postgresql.io.OwnerRole;
 import dev.koi.drivers.postgresql.io.ReplicationRole;
 import dev.koi.drivers.postgresql.io.Repository;
 import dev.koi.drivers.postgresql.io.Server;
@@ -65,6 +67,14 @@ public final class Requirements {
                 new ReplicationRole(at.apply(out)).restore();
                 new ProbeCheck(at.apply(out)).run();
               }));
+      if (!rules.server().readOnly().equals("server")) {
+        new DatabaseOwner(pg.call())
+            .report(
+                pg.out(),
+                new Repository(pg)::mayHoldDataToRestore,
+                out -> new OwnerRole(at.apply(out)))
+            .ifPresent(items::add);
+      }
       if (pg.call().featureLevel() >= 7) {
         items.add(
             new Item(
