@@ -5,11 +5,13 @@
 _koi_value() {
   case $1 in
     --address) echo 'nothing' ;;
+    --authority) echo 'files' ;;
     --backup) echo 'nothing' ;;
     --bundle) echo 'files' ;;
     --cluster-id) echo 'nothing' ;;
     --definition) echo 'files' ;;
     --drain) echo 'nodes' ;;
+    --driver) echo 'nothing' ;;
     --electors) echo 'nothing' ;;
     --encrypted) echo 'files' ;;
     --etcd) echo 'nothing' ;;
@@ -146,6 +148,9 @@ _koi_argument() {
     'koi config decrypt:0') echo 'nothing' ;;
     'koi config decrypt:1') echo 'files' ;;
     'koi key new:0') echo 'files' ;;
+    'koi database url:0') echo 'services' ;;
+    'koi database rotate-password:0') echo 'services' ;;
+    'koi database begin:0') echo 'services' ;;
     'koi token revoke:0') echo 'nothing' ;;
   esac
 }
@@ -288,6 +293,10 @@ _koi_options() {
     'koi key') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi key new') echo '-c --color -d --debug -f --file -h --help --id -C --no-color -o --output' ;;
     'koi key rotate') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output --without' ;;
+    'koi database') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
+    'koi database url') echo '--authority -c --color -d --debug --driver -f --file --force -h --help -H --host --id -C --no-color -o --output -p --port --secret -t --timeout --yes' ;;
+    'koi database rotate-password') echo '--accept-less-safety -c --color -d --debug --dry-run -f --file --force -h --help -H --host --id --in-place -C --no-color -o --output -p --port --ready --secret --settle -t --timeout --yes' ;;
+    'koi database begin') echo '--accept-less-safety -c --color -d --debug --dry-run -f --file --force -h --help -H --host --id --in-place -C --no-color -o --output -p --port --ready --secret --settle -t --timeout --yes' ;;
     'koi tls') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi tls authority') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
     'koi tls renew') echo '-c --color -d --debug -f --file -h --help -C --no-color -o --output' ;;
@@ -302,7 +311,7 @@ _koi_options() {
 
 _koi_words() {
   case $1 in
-    'koi:0') echo 'status tree local failures events logs why failovers simulate group move promote demote elect replica drill apply export restart reload cancel start stop recover drain undrain maintenance reconfigure confirm-dead kv noop member package handover upgrade doctor alert exec backup restore force-new-cluster rejoin init join join-token witness import service config key tls token version help' ;;
+    'koi:0') echo 'status tree local failures events logs why failovers simulate group move promote demote elect replica drill apply export restart reload cancel start stop recover drain undrain maintenance reconfigure confirm-dead kv noop member package handover upgrade doctor alert exec backup restore force-new-cluster rejoin init join join-token witness import service config key database tls token version help' ;;
     'koi group:0') echo 'list show' ;;
     'koi replica:0') echo 'list reinit prune backup backups restore upgrade copy forget' ;;
     'koi drill:0') echo 'report' ;;
@@ -317,6 +326,7 @@ _koi_words() {
     'koi service:0') echo 'templates add set remove hand-back list refresh' ;;
     'koi config:0') echo 'check list get set history rollback decrypt' ;;
     'koi key:0') echo 'new rotate' ;;
+    'koi database:0') echo 'url rotate-password begin' ;;
     'koi tls:0') echo 'authority renew replace' ;;
     'koi token:0') echo 'create list revoke' ;;
   esac
@@ -335,7 +345,7 @@ _koi() {
       continue
     fi
     case "$place $word" in
-      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi logs' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica list' | 'koi replica reinit' | 'koi replica prune' | 'koi replica backup' | 'koi replica backups' | 'koi replica restore' | 'koi replica upgrade' | 'koi replica copy' | 'koi replica forget' | 'koi drill' | 'koi drill report' | 'koi apply' | 'koi export' | 'koi restart' | 'koi reload' | 'koi cancel' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi alert' | 'koi alert test' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi witness' | 'koi witness add' | 'koi witness list' | 'koi witness status' | 'koi witness remove' | 'koi import' | 'koi import keepalived' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service set' | 'koi service remove' | 'koi service hand-back' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi config history' | 'koi config rollback' | 'koi config decrypt' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi tls' | 'koi tls authority' | 'koi tls renew' | 'koi tls replace' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
+      'koi status' | 'koi tree' | 'koi local' | 'koi failures' | 'koi events' | 'koi logs' | 'koi why' | 'koi failovers' | 'koi simulate' | 'koi group' | 'koi group list' | 'koi group show' | 'koi move' | 'koi promote' | 'koi demote' | 'koi elect' | 'koi replica' | 'koi replica list' | 'koi replica reinit' | 'koi replica prune' | 'koi replica backup' | 'koi replica backups' | 'koi replica restore' | 'koi replica upgrade' | 'koi replica copy' | 'koi replica forget' | 'koi drill' | 'koi drill report' | 'koi apply' | 'koi export' | 'koi restart' | 'koi reload' | 'koi cancel' | 'koi start' | 'koi stop' | 'koi recover' | 'koi drain' | 'koi undrain' | 'koi maintenance' | 'koi reconfigure' | 'koi confirm-dead' | 'koi kv' | 'koi kv get' | 'koi kv list' | 'koi kv set' | 'koi kv unset' | 'koi kv if' | 'koi kv cas' | 'koi kv watch' | 'koi kv export' | 'koi kv import' | 'koi noop' | 'koi member' | 'koi member list' | 'koi member add' | 'koi member remove' | 'koi member promote' | 'koi member transfer' | 'koi package' | 'koi package init' | 'koi package run' | 'koi package start' | 'koi package stop' | 'koi package status' | 'koi package check' | 'koi package remove' | 'koi handover' | 'koi handover status' | 'koi upgrade' | 'koi upgrade status' | 'koi upgrade finalize' | 'koi doctor' | 'koi alert' | 'koi alert test' | 'koi exec' | 'koi backup' | 'koi restore' | 'koi force-new-cluster' | 'koi rejoin' | 'koi init' | 'koi join' | 'koi join-token' | 'koi witness' | 'koi witness add' | 'koi witness list' | 'koi witness status' | 'koi witness remove' | 'koi import' | 'koi import keepalived' | 'koi service' | 'koi service templates' | 'koi service add' | 'koi service set' | 'koi service remove' | 'koi service hand-back' | 'koi service list' | 'koi service refresh' | 'koi config' | 'koi config check' | 'koi config list' | 'koi config get' | 'koi config set' | 'koi config history' | 'koi config rollback' | 'koi config decrypt' | 'koi key' | 'koi key new' | 'koi key rotate' | 'koi database' | 'koi database url' | 'koi database rotate-password' | 'koi database begin' | 'koi tls' | 'koi tls authority' | 'koi tls renew' | 'koi tls replace' | 'koi token' | 'koi token create' | 'koi token list' | 'koi token revoke' | 'koi version')
         place="$place $word"
         continue
         ;;

@@ -180,6 +180,15 @@ def mariadb_root(version=12):
     return CACHE / name
 
 
+def application_root() -> Path:
+    """Debian 13 with those and with Miniflux, a web application that reads DATABASE_URL."""
+    with building("trixie-application") as root:
+        if root:
+            run("cp", "-a", pooler_root(13), root)
+            install_stopped(root, "miniflux dbconfig-no-thanks")
+    return CACHE / "trixie-application"
+
+
 def install_stopped(root, packages):
     no_starts = root / "usr/sbin/policy-rc.d"
     no_starts.write_text("#!/bin/sh\nexit 101\n")
