@@ -118,6 +118,22 @@ class OwnerScenarios:
         said = a.run("./check", code=1, KOI_LOCAL="true", KOI_USER=self.USER)
         self.assertIn("cluster definition", said)
 
+    def test_the_login_uses_tls_where_that_is_required(self):
+        a, folder = self.a, self.a.root / "keys"
+        folder.mkdir()
+        shutil.chown(folder, self.USER)
+        key, certificate = folder / "server.key", folder / "server.crt"
+        files = ("-keyout", key, "-out", certificate)
+        a.run("openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=db", *files)
+        self.write_password(FIRST)
+        self.declare(TLS_KEY=key, TLS_CERT=certificate, KOI_SETTINGS="koi.tls=require\n")
+        self.declare(DATABASE_NAME="shop")
+        self.promote_alone()
+        self.check_anew("KOI_USABLE")
+        restrict, cause = self.SEEN_ONLY_BY_A_LOGIN
+        a.sql(restrict)
+        self.assertIn(cause, self.check_anew("KOI_PROBLEM [DATABASE_LOGIN_FAILS]"))
+
     def test_nothing_is_created_before_a_restore(self):
         a, repository = self.a, self.a.root / "repository"
         repository.mkdir()

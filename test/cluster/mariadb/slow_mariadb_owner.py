@@ -1,7 +1,11 @@
 """A declared database and its owner in MariaDB."""
 
+from hashlib import sha1
+
 from mariadb_scripts import SERVER, ScriptsCase
 from owner_scenarios import FIRST, SECOND, OwnerScenarios
+
+FIRST_HASH = "*" + sha1(sha1(FIRST.encode()).digest()).hexdigest().upper()
 
 
 class OwnerTest(OwnerScenarios, ScriptsCase):
@@ -12,6 +16,11 @@ class OwnerTest(OwnerScenarios, ScriptsCase):
         ("ALTER USER shop ACCOUNT LOCK", "ALTER USER shop ACCOUNT UNLOCK", "locked"),
         ("REVOKE ALL ON shop.* FROM shop", "GRANT ALL ON shop.* TO shop", "no rights"),
         ("ALTER USER shop PASSWORD EXPIRE", "DO 0", "expired"),
+    )
+    SEEN_ONLY_BY_A_LOGIN = (
+        "SET STATEMENT timestamp = 1000000000 FOR ALTER USER shop IDENTIFIED BY PASSWORD"
+        f" '{FIRST_HASH}' PASSWORD EXPIRE INTERVAL 1 DAY",
+        "PASSWORD",
     )
 
     def promote_alone(self):
@@ -65,9 +74,11 @@ class OwnerTest(OwnerScenarios, ScriptsCase):
         a = self.a
         with self.folder.joinpath("my.cnf").open("a") as options:
             options.write(f"socket = {a.data}/hand.sock\n")
+        self.write_password(FIRST)
         with a.start_by_hand() as session:
             session.query(self.CREATE_USER)
-        self.write_password(FIRST)
+            self.assertIn("were not compared", a.run("./validate", DATABASE_NAME="shop"))
+            session.query("GRANT ALL ON *.* TO mysql@localhost IDENTIFIED VIA unix_socket")
         self.assertIn("koi did not create it", a.run("./validate", code=1, DATABASE_NAME="shop"))
         self.write_password(SECOND, "owner")
         self.assertNotIn("shop", a.run("./validate", DATABASE_NAME="shop"))

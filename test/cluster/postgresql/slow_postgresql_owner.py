@@ -20,12 +20,8 @@ class OwnerTest(OwnerScenarios, ScriptsCase):
             "GRANT CONNECT ON DATABASE shop TO shop",
             "CONNECT",
         ),
-        (
-            "ALTER ROLE shop SET session_preload_libraries = absent",
-            "ALTER ROLE shop RESET ALL",
-            "absent",
-        ),
     )
+    SEEN_ONLY_BY_A_LOGIN = ("ALTER ROLE shop SET session_preload_libraries = absent", "absent")
 
     def promote_alone(self):
         self.a.run("./start")

@@ -37,7 +37,7 @@ record ArchiveCheck(Instance db) {
       error = "the backup folder does not answer";
     }
     DeclaredDatabase declared = new DeclaredDatabase(db.call());
-    boolean awaitsRestore = db.read(Marker.AWAITS_RESTORE).equals("true");
+    boolean awaitsRestore = db.read(Marker.AWAITS_RESTORE).equals("true") && !declared.hasBegun();
     if (awaitsRestore && !declared.mustAwaitRestore()) {
       db.out()
           .finding(
