@@ -35,8 +35,8 @@ class OwnerScenarios:
 
     def check_anew(self, text):
         """A new token makes the check due, and drops its last result."""
-        token = self.a.variables.get("OWNER_TOKEN", "") + "x"
-        self.declare(OWNER_TOKEN=token)
+        token = self.a.variables.get("LOGIN_ID", "") + "x"
+        self.declare(LOGIN_ID=token)
         said = self.await_line(self.a, text)
         self.assertEqual("KOI_USABLE" in text, "KOI_USABLE" in said, said)
         self.assertNotIn("critical", said)
@@ -54,7 +54,7 @@ class OwnerScenarios:
         self.assertNotIn("KOI_USABLE", a.status(a, KOI_FEATURE_LEVEL=6))
         self.declare()
         self.assertIn("KOI_USABLE -\n", a.status(a))
-        self.declare(DATABASE_NAME=DATABASE, DATABASE_OWNER=OWNER, OWNER_TOKEN="one")
+        self.declare(DATABASE_NAME=DATABASE, DATABASE_OWNER=OWNER, LOGIN_ID="one")
         self.assertIn("has no password", a.run("./validate", code=1))
         self.write_password(FIRST)
         self.assertNotIn("lacks rights", a.run("./validate"))
@@ -65,7 +65,7 @@ class OwnerScenarios:
         self.fail_over()
         self.assertNotIn("KOI_REPAIRED", self.await_line(b, "KOI_USABLE one\n"))
         self.write_password(SECOND)
-        self.declare(OWNER_TOKEN="two")
+        self.declare(LOGIN_ID="two")
         b.run("./validate")
         said = self.await_line(b, "KOI_USABLE two\n")
         self.assertNotIn("KOI_USABLE one", said)

@@ -214,12 +214,11 @@ final class DependencyRules {
         || !(goal instanceof Goal.Up || goal instanceof Goal.Master)) {
       return false;
     }
-    return switch (service.phase()) {
-      case Phase.Stopped _ -> startsProgram(service, Action.START);
-      case Phase.Started _ ->
-          service.dependence().doubted() != null
-              || (goal instanceof Goal.Master && startsProgram(service, Action.PROMOTE));
-      default -> service.dependence().doubted() != null;
-    };
+    Phase phase = service.phase();
+    return service.dependence().doubted() != null
+        || (phase instanceof Phase.Stopped && startsProgram(service, Action.START))
+        || (phase instanceof Phase.Started
+            && goal instanceof Goal.Master
+            && startsProgram(service, Action.PROMOTE));
   }
 }

@@ -13,14 +13,14 @@ import dev.koi.core.name.ServiceName;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.service.Dependency;
 import dev.koi.core.service.DependencyObstacle.Cause;
-import java.util.Set;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Whether applications may use a service, by what its master has reported to the leader. */
 public final class Usability {
 
-  private static final Set<String> AWAITS_RESTORE =
-      Set.of("DATABASE_AWAITS_RESTORE", "POSTGRESQL_STANZA_FOREIGN");
+  private static final List<String> AWAITS_RESTORE =
+      List.of("DATABASE_AWAITS_RESTORE", "POSTGRESQL_STANZA_FOREIGN");
 
   private Usability() {}
 

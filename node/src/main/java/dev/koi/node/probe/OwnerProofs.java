@@ -54,8 +54,7 @@ final class OwnerProofs {
 
   private Proof update(GroupName group, ProbeCall.Service service, Duration uptime) {
     Epoch epoch = cluster.agreed().group(group).epoch();
-    String token =
-        service.options().environment().getOrDefault("OWNER_TOKEN", Dependency.ANY_TOKEN);
+    String token = service.options().environment().getOrDefault("LOGIN_ID", Dependency.ANY_TOKEN);
     boolean passes = probes.isMaster(group) && token.equals(probes.usable(group, service.name()));
     Proof known = proofs.get(group);
     Proof proof =

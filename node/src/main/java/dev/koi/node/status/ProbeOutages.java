@@ -44,10 +44,15 @@ final class ProbeOutages {
   private static Optional<Problem> cause(Problem probe, List<Problem> all) {
     return all.stream()
         .filter(each -> !each.is(ProblemKind.MASTER_UNUSABLE))
-        .filter(each -> each.severity().equals(Severity.CRITICAL.word()))
+        .filter(each -> each.severity().equals(Severity.CRITICAL.word()) || waits(each))
         .filter(each -> each.node() != null && probe.peers().contains(each.node()))
         .filter(each -> each.service() != null && each.groups().equals(probe.groups()))
         .findFirst();
+  }
+
+  private static boolean waits(Problem problem) {
+    return problem.is(ProblemKind.SERVICE_WAITING)
+        || problem.is(ProblemKind.SERVICE_AWAITS_RESTORE);
   }
 
   /** The standbys that run their scripts, and so their probes. */

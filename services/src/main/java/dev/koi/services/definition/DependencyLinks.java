@@ -28,7 +28,7 @@ final class DependencyLinks {
   static final String DRIVER = "database_driver";
   static final String LOGIN = "database_login";
   static final List<String> KEYS = List.of(AFTER, USES, DRIVER, LOGIN);
-  private static final String TOKEN = "owner_token";
+  private static final String TOKEN = "login_id";
 
   private record Wait(GroupName group, GroupName other, Entry key) {}
 

@@ -69,10 +69,12 @@ class DependencyLinksTest {
   void anApplicationGetsTheLoginAndWaitsForExactlyThat() {
     Definition definition = applied(SHOP, Definition.EMPTY);
     Dependencies needs = needs(definition, "a");
-    String token = Entries.find(service(definition, "postgresql", "a").keys(), "owner_token");
+    String token = Entries.find(service(definition, "postgresql", "a").keys(), "login_id");
     assertThat(needs.after()).containsExactly(Dependency.parse("default/postgresql@" + token));
     assertThat(needs.login()).isEqualTo(DeclaredDatabases.of(definition).login(null, null));
     assertThat(service(definition, "shop", "a").hasSecrets()).isTrue();
+    // A secret value would be hidden in what the database's status prints.
+    assertThat(service(definition, "postgresql", "a").hasSecrets()).isFalse();
     assertThat(password(definition)).matches("[0-9a-f]{48}");
     assertThat(needs.toString()).doesNotContain(password(definition));
     assertThat(new DefinitionCipher(new byte[32]).hide(definition).text())

@@ -5,9 +5,7 @@ import dev.koi.drivers.kit.contract.Invocation;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/**
- * The parameters {@code database}, {@code owner}, {@code owner_token} and {@code await_restore}.
- */
+/** The parameters {@code database}, {@code owner}, {@code login_id} and {@code await_restore}. */
 public record DeclaredDatabase(Invocation call) {
   public static final String NAME = "DATABASE_NAME";
   public static final String OWNER = "DATABASE_OWNER";
@@ -29,7 +27,7 @@ public record DeclaredDatabase(Invocation call) {
   }
 
   public String token() {
-    return isDeclared() ? call.get("OWNER_TOKEN", "-") : "-";
+    return isDeclared() ? call.get("LOGIN_ID", "-") : "-";
   }
 
   /** Whether the definition says that a restore must come first. */
