@@ -1,4 +1,4 @@
-/* A suspended master (S1 to S5): one holder with its daemon, two guards and their children, and a leader.
+/* A suspended master (S1 to S5, S8, S9): one holder with its daemon, two guards and their children, and a leader.
  * lease.pml checks the electors, so one leader stands for them. Any step may wait as long as it likes. */
 #define LSOFT 1
 #define LEND 2
@@ -14,6 +14,12 @@ bit announced;  /* the cell says that another program may run: an archiver, a de
 bit foreign;    /* one does, so the write may have effects on other machines */
 bit decided;    /* the daemon has seen a live lease, and is about to set RESUMING */
 bit was_suspended;
+
+/* UNIT: `frozen` is also the slice's state. systemd may start the unit at any time while it has a permit. */
+bit unit_lives = 1; bit unit_active = 1; bit own_permit = 1; bit other_permit = 1;
+bit read_only;  /* systemd cannot write the slice's cgroup.freeze */
+bit slice_thawed;  /* by systemd, or by the removal */
+bit fencing;    /* FENCE: it is committed */
 
 byte age; byte silence; bit granted;
 byte nonce; byte nonce_age;  /* 1: RENEW is in flight, 2: so is LEASE */
@@ -70,11 +76,17 @@ proctype Guard(byte g) {
   :: d_step { at[g] == FORKED -> at[g] = JOINED }
   :: d_step { at[g] == JOINED && MAY_ACT(g) -> at[g] = CHECKED }
 #endif
-  :: d_step { at[g] == CHECKED && thaws[g] -> frozen = 0; at[g] = DONE }
+  :: d_step { at[g] == CHECKED && thaws[g] -> frozen = 0; read_only = 0; at[g] = DONE }
   :: d_step { at[g] == CHECKED && !thaws[g] -> address = 0; at[g] = WRITTEN }
   /* S3: the freeze takes effect later, and the addresses are then removed again. */
   :: d_step { at[g] == WRITTEN && !frozen -> frozen = 1 }
-  :: d_step { at[g] == WRITTEN && frozen && S3_REPORTED ->
+#if defined(UNIT) && !defined(MUT_SLICE_WRITABLE)
+  :: d_step { at[g] == WRITTEN && frozen && !read_only -> read_only = 1; slice_thawed = 0 }
+#define S8_PROTECTED read_only
+#else
+#define S8_PROTECTED true
+#endif
+  :: d_step { at[g] == WRITTEN && frozen && S3_REPORTED && S8_PROTECTED ->
 #ifndef MUT_ONE_REMOVAL
       address = 0;
 #endif
@@ -118,25 +130,62 @@ proctype Service() {
   od
 }
 
+/* systemd with Restart=, timers and an administrator, and the removal that follows a cut. */
+proctype Systemd() {
+  do
+  :: d_step { !unit_lives && (unit_active || own_permit || other_permit) -> unit_lives = 1; unit_active = 1 }
+  :: d_step { frozen && !read_only && !slice_thawed -> slice_thawed = 1 }
+  :: d_step { !frozen && slice_thawed && !killed -> slice_thawed = 0 }
+  :: d_step { killed && own_permit -> own_permit = 0;
+#ifndef MUT_ONLY_ITS_OWN_PERMIT
+      other_permit = 0
+#endif
+    }
+  :: d_step { killed && !own_permit -> unit_lives = 0 }
+  :: d_step { killed && !own_permit && !unit_lives -> unit_active = 0 }
+#ifdef MUT_THAW_BEFORE_THE_STOP
+  :: d_step { killed && !own_permit && !unit_lives -> slice_thawed = 1 }
+#else
+  :: d_step { killed && !own_permit && !unit_lives && !unit_active -> slice_thawed = 1 }
+#endif
+  od
+}
+
+#ifdef MUT_ANSWER_WHILE_FENCING
+#define E7 true
+#else
+#define E7 !fencing
+#endif
 proctype Leader() {
   do
-  :: d_step { nonce == 1 && !granted -> nonce = 2; silence = 0 }
+  :: d_step { nonce == 1 && !granted && E7 -> nonce = 2; silence = 0 }
+#ifdef FENCE  /* the agent may take for ever, and the machine runs until then */
+  :: d_step { silence > LEND -> fencing = 1 }
+#else
   :: d_step { silence > LEND -> granted = 1 }
+#endif
   od
 }
 
 #define OLDER(x) x = (x < CAP -> x + 1 : CAP)
 /* S3: by Lend the suspension is confirmed or the cut is done, or time does not pass. */
+#ifdef UNIT
+#define CUT_DONE (killed && !unit_active && !own_permit && !other_permit)
+#define UNIT_RUNS (unit_lives && (!frozen || slice_thawed))
+#else
+#define CUT_DONE killed
+#define UNIT_RUNS false
+#endif
 proctype Clock() {
   do
-  :: d_step { age < LEND || state == SUSPENDED || killed ->
+  :: d_step { age < LEND || state == SUSPENDED || CUT_DONE ->
       OLDER(age); OLDER(silence); if :: nonce -> OLDER(nonce_age) :: else fi }
   od
 }
 
-#define RUNS (address || (!frozen && !killed) || (foreign && writing))
+#define RUNS (address || (!frozen && !killed) || (foreign && writing) || UNIT_RUNS)
 proctype Invariant() {
-  assert(!(granted && RUNS));
+  assert(!((granted || fencing) && RUNS));
   assert(!(state == RUNNING && frozen && !ending));
 #ifdef REACH_RESUMED
   assert(!(was_suspended && state == RUNNING && address))
@@ -154,6 +203,8 @@ init {
     run Guard(0); run Daemon(); run Leader(); run Clock(); run Invariant();
 #ifdef CALLS  /* system calls take time; the races between two guards are left to the other scope */
     run Service()
+#elif defined(UNIT)
+    run Systemd()
 #else
     run Guard(1)
 #endif
