@@ -4,11 +4,15 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <ftw.h>
 #include <linux/limits.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
+
+#include "base.h"
 
 #define PERMITS "/run/koi-units"
 
@@ -37,4 +41,27 @@ void revoke_unit(const char *unit) {
     }
   }
   closedir(permits);
+}
+
+static int remove_entry(const char *path, const struct stat *status, int kind, struct FTW *place) {
+  (void) status, (void) kind, (void) place;
+  return remove(path);
+}
+
+/* The rename revokes all of them in one step. */
+void revoke_group_of(const char *unit) {
+  DIR *permits = opendir(PERMITS);
+  if (permits == NULL) return;
+  for (const struct dirent *entry; (entry = readdir(permits)) != NULL;) {
+    char path[PATH_MAX], revoked[] = PERMITS "/.revoked-XXXXXX";
+    snprintf(path, sizeof path, "%s/%s", entry->d_name, unit);
+    if (strncmp(path, "master-of-", 10) != 0 || faccessat(dirfd(permits), path, F_OK, 0) != 0) continue;
+    if (mkdtemp(revoked) == NULL) die("make a folder in " PERMITS);
+    if (renameat(dirfd(permits), entry->d_name, AT_FDCWD, revoked) != 0 && errno != ENOENT) {
+      die("revoke the permits of a group's units");
+    }
+    nftw(revoked, remove_entry, 2, FTW_DEPTH | FTW_PHYS);
+  }
+  closedir(permits);
+  revoke_unit(unit);
 }

@@ -13,4 +13,7 @@ void permit_unit(const char *unit, const char *group);
 /* Removes what permit_unit has written for this unit, with any group. */
 void revoke_unit(const char *unit);
 
+/* Also removes the permits of its group's other units, each of which would let it start. */
+void revoke_group_of(const char *unit);
+
 #endif

@@ -11,6 +11,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "container_clients.h"
+
 enum { NO_SUCH_UNIT = 5, POLL_MILLIS = 2 };
 
 void (*while_waiting)(void);
@@ -98,7 +100,8 @@ const char *plain_name(const char *unit) {
 int show_unit(struct unit *unit) {
   char *properties = "--property=LoadState,ActiveState,SubState,Result,Type,UnitFileState,FreezerState,"
       "ControlGroup,MainPID,ControlPID,NRestarts,InactiveExitTimestampMonotonic,TriggeredBy,Triggers,"
-      "ConsistsOf,Id,Persistent,ExecMainCode,ExecMainStatus,EnvironmentFiles";
+      "ConsistsOf,Id,Persistent,ExecMainCode,ExecMainStatus,EnvironmentFiles,Wants,Slice,Accept,PAMName,"
+      "RemainAfterExit,ExecStart";
   int ends[2];
   must(pipe2(ends, O_CLOEXEC), "make a pipe");
   pid_t child = spawn((char *[]){"systemctl", "show", properties, "--", unit->name, NULL}, ends[1]);
@@ -108,6 +111,13 @@ int show_unit(struct unit *unit) {
   copy_property("Id", unit->id, sizeof unit->id);
   unit->persistent = strncmp(property("Persistent"), "yes", 3) == 0;
   unit->has_login = strstr(shown, "\nEnvironmentFiles=" LOGINS "/") != NULL;
+  const char *wants = property("Wants");
+  unit->wants_slice = memmem(wants, strcspn(wants, "\n"), SLICE_PREFIX, strlen(SLICE_PREFIX)) != NULL;
+  unit->accepts = strncmp(property("Accept"), "yes", 3) == 0;
+  unit->has_pam = *property("PAMName") != '\n';
+  unit->remains = strncmp(property("RemainAfterExit"), "yes", 3) == 0;
+  unit->runs_client = runs_container_client(property("ExecStart"));
+  copy_property("Slice", unit->slice, sizeof unit->slice);
   copy_property("LoadState", unit->load, sizeof unit->load);
   copy_property("ActiveState", unit->active, sizeof unit->active);
   copy_property("SubState", unit->sub, sizeof unit->sub);

@@ -9,6 +9,7 @@
 enum { MAX_RELATED = 64, UNIT_NAME_SIZE = 256, NO_SYSTEMCTL = 127 };
 
 #define LOGINS "/run/koi-logins"
+#define SLICE_PREFIX "system-koi_"
 
 enum relation {
   SELF,
@@ -22,6 +23,10 @@ struct unit {
   char id[UNIT_NAME_SIZE]; /* its real name, if the other is an alias */
   bool persistent;         /* a timer with Persistent=true */
   bool has_login;          /* koi's drop-in names a file in LOGINS */
+  bool wants_slice;        /* koi's drop-in names a slice */
+  bool accepts, has_pam, remains; /* Accept=, PAMName=, RemainAfterExit= */
+  bool runs_client;        /* its ExecStart= is a container client */
+  char slice[UNIT_NAME_SIZE];
   enum relation relation;
   char load[32], active[32], sub[32], result[32], type[32], file_state[32], freezer[32], cgroup[1024];
   pid_t main;    /* 0: none */

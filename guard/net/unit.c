@@ -11,14 +11,13 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "../common/container_clients.h"
 #include "../common/permits.h"
+#include "../common/slices.h"
 #include "../common/systemctl.h"
 #include "../common/trees.h"
 
 enum { MAX_DEPTH = 32, POLL_MILLIS = 2 };
-
-/* These only relay to a container elsewhere. Killed, they would leave it running behind a stopped unit. */
-static const char *const CONTAINER_CLIENTS[] = {"docker", "docker-compose", "podman", "nerdctl", "ctr"};
 
 static struct units units;
 static const char *hierarchy;                          /* where systemd's cgroups are mounted */
@@ -73,34 +72,13 @@ struct scan {
   uint64_t oldest; /* when the oldest process began */
 };
 
-/* With `--cgroups=split`, as in a Quadlet, Podman keeps the container in the unit's cgroup. The last value
-   counts. */
-static bool keeps_container_in_unit(pid_t pid) {
-  char path[32], line[16384];
-  snprintf(path, sizeof path, "/proc/%d/cmdline", pid);
-  size_t length = read_text(path, line, sizeof line);
-  bool split = false;
-  for (const char *word = line; word + 10 < line + length; word += strlen(word) + 1) {
-    bool is_option = strncmp(word, "--cgroups", 9) == 0 && (word[9] == '=' || word[9] == 0);
-    if (is_option) split = strcmp(word + 10, "split") == 0; /* after `=`, or the next word */
-  }
-  return split;
-}
-
-static bool is_client(pid_t pid, const struct process *p) {
-  for (size_t i = 0; i < sizeof CONTAINER_CLIENTS / sizeof *CONTAINER_CLIENTS; i++) {
-    if (strcmp(p->name, CONTAINER_CLIENTS[i]) == 0) return !keeps_container_in_unit(pid);
-  }
-  return false;
-}
-
 static void visit_process(pid_t pid, struct scan *scan) {
   struct process p;
   scan->populated = true;
   int handle = pid > 0 ? handle_of(pid) : -1;
   if (handle < 0) return;
   if (read_process(pid, &p) == 1) {
-    bool client = is_client(pid, &p);
+    bool client = is_container_client(pid, &p);
     scan->has_client |= client;
     scan->main_is_client |= client && pid == scan->main;
     if (p.begun < scan->oldest) scan->oldest = p.begun, scan->oldest_is_client = client;
@@ -185,6 +163,8 @@ static int stop_and_kill(void) {
 }
 
 int remove_unit(const char *name, bool cut, uint64_t time) {
+  int frozen = end_frozen_slice(name);
+  if (frozen != 0) return frozen;
   uint64_t begun = read_clock(CLOCK_MONOTONIC);
   revoke_unit(name);
   hierarchy = cgroup_hierarchy();

@@ -11,10 +11,12 @@
 #include <time.h>
 
 #include "../common/permits.h"
+#include "../common/slices.h"
 #include "../common/systemctl.h"
 #include "timer_stamps.h"
 #include "types.h"
 #include "unit_login.h"
+#include "unit_suspension.h"
 
 /* With a short RestartSec= a check seldom sees the pause between two runs. So a unit also fails its checks
    during the first seconds of a run, once systemd has restarted it this often. */
@@ -97,11 +99,21 @@ static bool lacks_login(void) {
   return false;
 }
 
+static bool may_be_frozen(void) { return getenv("KOI_SUSPEND") != NULL; }
+
+static bool lacks_slice(void) {
+  const struct unit *end = units.items + units.count;
+  for (const struct unit *unit = units.items; may_be_frozen() && unit < end; unit++) {
+    if (strcmp(unit->load, "loaded") == 0 && !unit->wants_slice) return true;
+  }
+  return false;
+}
+
 /* The daemon writes the drop-ins in the background. Returns whether systemd has answered. */
 static bool await_drop_ins(const char *name, uint64_t timeout) {
   uint64_t end = read_clock(CLOCK_MONOTONIC) + (timeout / 2 < DROP_IN_WAIT ? timeout / 2 : DROP_IN_WAIT);
   while (show_related(name, &units) == 0) {
-    if (!lacks_login() || read_clock(CLOCK_MONOTONIC) >= end) return true;
+    if ((!lacks_login() && !lacks_slice()) || read_clock(CLOCK_MONOTONIC) >= end) return true;
     poll(NULL, 0, 100);
   }
   return false;
@@ -138,6 +150,7 @@ static void permit(const char *name, const char *role) {
 static int check_unit(const char *name, const char *role, bool expected) {
   int state = unit_state(name, expected);
   exchange_stamps(&units, false);
+  if (expected && state == STATE_RUNNING && may_be_frozen()) report_freezable(&units);
   if (has_login()) write_login(name); /* for a start by hand, as in maintenance */
   const char *active = units.items[0].active;
   if (role != NULL && strcmp(active, "active") == 0) permit(name, role);
@@ -146,12 +159,16 @@ static int check_unit(const char *name, const char *role, bool expected) {
 
 int control_unit(const struct request *r) {
   const char *name = r->arguments[0], *role = r->arguments[1];
-  if (role == NULL) revoke_unit(name);
-  if (strcmp(r->verb, "start") == 0) {
+  bool starts = strcmp(r->verb, "start") == 0, stops = strcmp(r->verb, "stop") == 0;
+  int frozen = starts || stops ? end_frozen_slice(name) : 0;
+  if (frozen != 0) return frozen;
+  if (role == NULL) is_slice_frozen(name) ? revoke_group_of(name) : revoke_unit(name);
+  if (starts) {
+    await_late_thaws(name);
     if (role != NULL) permit(name, role);
     return start_with_triggers(name, r->timeout);
   }
-  if (strcmp(r->verb, "stop") != 0) return check_unit(name, role, strcmp(r->verb, "monitor") == 0);
+  if (!stops) return check_unit(name, role, strcmp(r->verb, "monitor") == 0);
   int shown = show_related(name, &units), code = await_stop(begin_stop(&units));
   return code != 0 ? code : shown;
 }

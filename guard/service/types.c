@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "../common/base.h"
+#include "unit_suspension.h"
 #include "user.h"
 
 int await_exit(pid_t child, const char *name) {
@@ -56,6 +57,7 @@ int adapt_service(int count, char **words) {
     return (int) strtol(words[1], NULL, 10);
   }
   if (count >= 1 && strcmp(words[0], "restart-policies") == 0) return refuse_restart_policies(words + 1);
+  if (count == 2 && strcmp(words[0], "suspendable") == 0) return refuse_unsuspendable(words[1]);
   if (count >= 6) {
     struct request r = {words[0], words[2], strtoull(words[1], NULL, 10) * MILLI, words + 5};
     const char *codes = words[3], *type = words[4];

@@ -14,6 +14,7 @@
 #include <unistd.h>
 
 #include "../common/frames.h"
+#include "../common/slices.h"
 #include "../common/suspension_word.h"
 #include "../common/trees.h"
 #include "armed.h"
@@ -45,10 +46,55 @@ static void await_frozen(const struct watch *w, enum tree tree) {
   while (!is_frozen(w, tree)) nanosleep(&(struct timespec){0, MILLI}, NULL);
 }
 
+/* SAFETY S8: the unit that this job would remove, which is frozen instead; NULL if it is no such job. */
+static const char *unit_of(const struct job *j) {
+  static const char *const kinds[] = {".service", ".socket", ".timer", ".path", ".target"};
+  static struct order order;
+  if (j->command[LEFTOVER] == NULL) return NULL;
+  if (!parse((char *) j->command[LEFTOVER] + COMMAND, j->size[LEFTOVER] - COMMAND, &order)) return NULL;
+  char **words = order.arguments;
+  if (words[1] == NULL || strcmp(words[1], "remove") != 0 || words[2] == NULL) return NULL;
+  const char *suffix = strchr(words[2], '/') == NULL ? strrchr(words[2], '.') : NULL;
+  for (size_t i = 0; suffix != NULL && i < sizeof kinds / sizeof *kinds; i++) {
+    if (strcmp(suffix, kinds[i]) == 0) return words[2];
+  }
+  return NULL;
+}
+
+static void change_slices(const struct watch *w, bool (*change)(const char *unit)) {
+  EACH_JOB(j, w) {
+    const char *unit = unit_of(j);
+    if (unit != NULL && !change(unit)) _exit(FREEZER_NO_CGROUP);
+  }
+}
+
+static bool await_slice(const char *unit) {
+  while (!slice_reports(unit, "frozen 1")) nanosleep(&(struct timespec){0, MILLI}, NULL);
+  return true;
+}
+
+bool has_units(const struct watch *w) {
+  EACH_JOB(j, w) if (unit_of(j) != NULL) return true;
+  return false;
+}
+
+/* The child of a later state thaws only after the state has changed. */
+bool kill_thawed_slices(const struct watch *w, uint64_t suspension) {
+  bool found = false;
+  EACH_JOB(j, w) {
+    const char *unit = unit_of(j);
+    if (unit == NULL || is_slice_frozen(unit)) continue;
+    if (!is_same_state(cell_of(w)->suspension, suspension) || cell_of(w)->phase != ARMED) break;
+    kill_slice(unit);
+    found = true;
+  }
+  return found;
+}
+
 static void remove_leftovers(const struct watch *w) {
   static struct order order;
   EACH_JOB(j, w) {
-    if (j->command[LEFTOVER] == NULL) continue;
+    if (j->command[LEFTOVER] == NULL || unit_of(j) != NULL) continue;
     bool parsed = parse((char *) j->command[LEFTOVER] + COMMAND, j->size[LEFTOVER] - COMMAND, &order);
     pid_t pid = parsed ? fork() : -1;
     if (pid == 0) become(&order, null_device, &(struct seat){0}, &(struct failure){0});
@@ -69,6 +115,7 @@ static void complete_suspension(const struct watch *w, uint64_t suspension) {
   }
   remove_leftovers(w);
   if (scope >= BASE_TREE && !writes_locally) await_frozen(w, BASE);
+  change_slices(w, await_slice);
   if (scope != DECLARED_TREES) return;
   proc.file = open("/proc", O_RDONLY | O_DIRECTORY | O_CLOEXEC); /* the guard's has a shared position */
   if (proc.file < 0 || escaped(false)) _exit(FREEZER_ESCAPED);
@@ -81,8 +128,11 @@ static void act(const struct watch *w, uint64_t suspension) {
   atomic_thread_fence(memory_order_seq_cst);
   if (c->epoch != w->epoch || c->phase != ARMED || !is_same_state(c->suspension, suspension)) return;
   if (thaws && lease_age(c) >= w->soft) return;
+  /* A script that finds a frozen slice ends its unit, so no script runs while one is frozen. */
+  if (thaws) change_slices(w, thaw_slice);
   write_in(w, PROMOTED, "cgroup.freeze", thaws ? "0" : "1");
   if (scope_in(suspension) >= BASE_TREE) write_in(w, BASE, "cgroup.freeze", thaws ? "0" : "1");
+  if (!thaws) change_slices(w, freeze_slice);
   /* The word is read again, because the daemon may have withdrawn LOCAL_WRITES before the freeze. */
   if (!thaws) complete_suspension(w, c->suspension);
   for (uint64_t seen; is_same_state(seen = c->suspension, suspension);) {

@@ -3,7 +3,9 @@
 
 #include <endian.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/syscall.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -12,6 +14,8 @@
 #include "armed.h"
 #include "emergency.h"
 #include "freezer.h"
+
+#define LONGEST_WAIT_OF_SYSTEMD (3 * SECOND)
 
 static uint64_t woke; /* CLOCK_BOOTTIME */
 
@@ -33,6 +37,27 @@ static void wake_daemon(const struct watch *w) {
   say('P', w, &(uint64_t[]){htobe64(w->epoch), htobe64(phase_of(w))}, 16);
 }
 
+/* From version 255, systemd does nothing else until a new process has executed its program. */
+static bool keeps_systemd_waiting(struct watch *w) {
+  char call[256] = "";
+  if (has_units(w)) read_text("/proc/1/syscall", call, sizeof call);
+  long number = call[0] >= '0' && call[0] <= '9' ? strtol(call, NULL, 10) : -1;
+  if (number != SYS_clone3 && number != SYS_clone) w->systemd_waits = 0;
+  else if (w->systemd_waits == 0) w->systemd_waits = at.boot;
+  return w->systemd_waits != 0 && at.boot - w->systemd_waits >= LONGEST_WAIT_OF_SYSTEMD;
+}
+
+/* SAFETY S8 */
+static bool must_end_units(struct watch *w, uint64_t suspension) {
+  const char *cause = kill_thawed_slices(w, suspension) ? "the slice of its unit was thawed"
+      : keeps_systemd_waiting(w) ? "systemd is blocked by a process that it starts for its unit" : NULL;
+  if (cause == NULL) return false;
+  char text[256];
+  snprintf(text, sizeof text, "%.64s cannot stay suspended, so it is killed: %s", cell_of(w)->group, cause);
+  say('M', w, text, strlen(text));
+  return true;
+}
+
 bool follow_suspension(struct watch *w, bool daemon_gone, bool *cut_due) {
   struct cell *c = cell_of(w);
   bool lapsed = w->elapsed >= w->soft, ends = w->forced || daemon_gone || c->phase != ARMED;
@@ -46,12 +71,15 @@ bool follow_suspension(struct watch *w, bool daemon_gone, bool *cut_due) {
     if (change_state(c, seen, SUSPENDING)) wake_daemon(w);
     seen = c->suspension;
   }
+  if (state_in(seen) != SUSPENDED) w->systemd_waits = 0;
   switch (state_in(seen)) {
     case RUNNING: return false;
     case SUSPENDING:
       *cut_due = lapsed && c->phase == ARMED ? w->elapsed >= confirmation_deadline(w) : ends;
       break;
-    case SUSPENDED: *cut_due = ends || w->elapsed >= w->w + SUSPENSION_LIMIT; break;
+    case SUSPENDED:
+      *cut_due = ends || w->elapsed >= w->w + SUSPENSION_LIMIT || must_end_units(w, seen);
+      break;
     case RESUMING: *cut_due = ends; break;
   }
   want((state_in(seen) == SUSPENDED ? 10 : 2) * MILLI);

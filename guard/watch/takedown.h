@@ -46,6 +46,7 @@ struct watch {
   pid_t freezer;         /* the child that suspends or resumes; not positive: none */
   uint64_t freezer_word; /* the cell's `suspension` for which it was started */
   uint64_t armed_until;  /* since t0: when this guard last saw the phase ARMED, or armed the cell */
+  uint64_t systemd_waits; /* CLOCK_BOOTTIME: since when, in this suspension; 0: it does not */
   char sending;
   uint64_t since, again, rests; /* CLOCK_BOOTTIME */
 };

@@ -1,6 +1,7 @@
 """Type systemd and unit leftovers, as koi-guard handles them, against a real systemd."""
 
 import os
+import shlex
 import shutil
 import signal
 import subprocess
@@ -194,3 +195,78 @@ class UnitsTest(unittest.TestCase):
         checked = self.service("monitor")
         self.assertEqual(91, checked.returncode)
         self.assertIn(f"KOI_PROBLEM [SYSTEMD_UNIT_CHANGING] The unit {self.unit} is stopping", checked.stdout)
+
+    def test_a_login_reaches_the_unit_as_text_and_is_no_property(self):
+        url = "postgresql://u:p w\"'`$HOME\\%i#;@db/shop?a=b&c=d"
+        self.install(
+            {
+                ".service": "[Service]\nExecStart=/bin/sleep 7001\n"
+                f"EnvironmentFile=-/run/koi-logins/{self.plain_name()}\n",
+                "-bare.service": "[Service]\nExecStart=/bin/sleep 7001\n",
+            }
+        )
+        self.service("stop")
+        start = f"KOI_LOGIN=1 DATABASE_URL={shlex.quote(url)} ./koi-guard service start 2000 - - systemd"
+        self.node.run(f"{start} {self.unit}")
+        (pid,) = eventually(self.sleepers, "it runs")
+        self.assertIn(f"DATABASE_URL={url}", Path(f"/proc/{pid}/environ").read_text().split("\0"))
+        self.assertNotIn("p w", self.node.run(f"systemctl show {self.unit}"))
+        self.assertEqual("600\n", self.node.run(f"stat -c %a /run/koi-logins/{self.plain_name()}"))
+        self.assertIn(
+            "drop-in is not in force", self.node.attempt(f"{start} {self.name}-bare.service").stdout
+        )
+
+    def plain_name(self):
+        return self.unit.replace("_", "_5f")
+
+    def test_what_a_slice_cannot_freeze_is_refused_with_its_cause(self):
+        self.node.run("cp /bin/true /run/podman")
+        sleep = "ExecStart=/bin/sleep 7001"
+        for number, (keys, cause) in enumerate(
+            (
+                (sleep, ""),
+                ("ExecStart=/run/podman run --cgroups=split shop", ""),
+                ("ExecStart=/run/podman run shop", "container that can run outside"),
+                (f"{sleep}\nPAMName=login", "PAMName="),
+                (f"{sleep}\nSlice=shop.slice", "Slice= of its own"),
+                ("Type=oneshot\nRemainAfterExit=yes\nExecStart=/bin/true", "RemainAfterExit="),
+            )
+        ):
+            for suffix, instance in (
+                (f"-{number}.service",) * 2,
+                (f"-{number}@.service", f"-{number}@a.service"),
+            ):
+                self.install({suffix: f"[Service]\n{keys}\n"}, start="system.slice")
+                answer = self.node.attempt(f"./koi-guard service suspendable {self.name}{instance}")
+                self.assertEqual(int(bool(cause)), answer.returncode, answer.stdout)
+                self.assertIn(cause, answer.stdout)
+        self.install({".socket": "[Socket]\nListenStream=/run/NAME\nAccept=yes\n"}, start="system.slice")
+        self.assertIn(
+            "Accept=yes", self.node.attempt(f"./koi-guard service suspendable {self.name}.socket").stdout
+        )
+
+    def test_a_frozen_unit_ends_unrun(self):
+        name = f"system-koi_{self.plain_name()}.slice"
+        text = (
+            f"[Unit]\nWants={name}\n[Service]\n{STUBBORN}Restart=always\nExecStopPost=/bin/touch /run/NAME\n"
+        )
+        check = f"KOI_SUSPEND=1 ./koi-guard service monitor 9000 - - systemd {self.unit}"
+        self.install({".service": text})
+        self.assertIn("[UNIT_NOT_SUSPENDED]", self.node.attempt(check).stdout)
+        self.install({".service": f"{text}Slice={name}\n"})
+        self.assertIn("needs a restart", self.node.attempt(check).stdout)
+        self.assert_cut()
+        self.service("start")
+        self.assertIn("KOI_FREEZABLE", self.node.attempt(check).stdout)
+
+        freeze = f"/sys/fs/cgroup/system.slice/{name}/cgroup.freeze"
+        for command in (
+            f"remove {self.unit}",
+            *(f"service {verb} 9000 - - systemd {self.unit}" for verb in ("stop", "start")),
+        ):
+            self.service("start")
+            (pid,) = eventually(self.sleepers, "it runs")
+            self.node.run(f"rm -f /run/{self.name}; echo 1 >{freeze}; timeout 30 ./koi-guard {command}")
+            self.assertNotIn(pid, self.sleepers())
+            self.assertEqual("0\n", self.node.run(f"test ! -e /run/{self.name} && cat {freeze}"))
+        self.assertEqual("active", self.state())

@@ -118,6 +118,11 @@ public record Configuration(
     }
   }
 
+  /** Whether a node's fence agent is fence_scsi. */
+  public boolean fencesDisks() {
+    return fence != null && fence.agents().keySet().stream().anyMatch(fence::namesScsi);
+  }
+
   /**
    * Section {@code node}.
    *

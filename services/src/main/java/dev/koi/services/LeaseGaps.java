@@ -94,10 +94,7 @@ public final class LeaseGaps {
     this.hasStore = configuration.cluster().hasStore();
     this.ofGroup = section == null ? guards.leftovers() : section.leftovers();
     Configuration.Fence fence = configuration.fence();
-    this.losesDisks =
-        kind == GroupClass.FENCE
-            && fence != null
-            && fence.agents().keySet().stream().anyMatch(fence::namesScsi);
+    this.losesDisks = kind == GroupClass.FENCE && configuration.fencesDisks();
     this.fencedDisks = losesDisks && fence != null ? fencedDisks(fence, systemctl) : null;
     this.resets =
         kind == GroupClass.WATCHDOG || (kind == GroupClass.FENCE && !losesDisks) || guards.reboot();

@@ -9,6 +9,7 @@ import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.service.VipAddress;
 import dev.koi.core.service.VipRoute;
+import dev.koi.services.units.Systemctl;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -131,6 +132,18 @@ public final class ServiceChecks {
         new ArrayList<>(List.of(guard.toString(), "service", "restart-policies"));
     command.addAll(names);
     return CommandOutput.of(command, Map.of()).errors().lines().toList();
+  }
+
+  /** Why a suspension could not freeze the unit, if systemd knows a reason (SAFETY S8). */
+  public List<String> suspensionObstacles(ServiceOptions options) throws IOException {
+    if (guard == null
+        || !(options.type() instanceof ServiceType.Systemd(String unit))
+        || !Systemctl.isAvailable()) {
+      return List.of();
+    }
+    CommandOutput answer =
+        CommandOutput.of(List.of(guard.toString(), "service", "suspendable", unit), Map.of());
+    return answer.exitCode() == 0 ? List.of() : List.of(answer.cause());
   }
 
   /** koi-guard begins its message with the address or route that it is about. */

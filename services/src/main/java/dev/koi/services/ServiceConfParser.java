@@ -423,6 +423,11 @@ final class ServiceConfParser {
     if (type instanceof ServiceType.Systemd) {
       refuse("user", "systemd starts the unit; set User= in the unit");
       refuse("environment", "systemd starts the unit; set Environment= in the unit");
+      if (options.mayBeFrozen() && options.role() != null && options.role() != ServiceRole.MASTER) {
+        refuse("suspend", "koi freezes only a unit with the role master; remove this line");
+      } else if (options.mayBeFrozen() && !options.leftovers().isEmpty()) {
+        refuse("suspend", "koi cannot freeze the leftover " + options.leftovers().getFirst());
+      }
     }
   }
 

@@ -9,8 +9,8 @@ import dev.koi.config.info.Mistake;
 import dev.koi.core.gateway.GatewayServices;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.name.GroupName;
-import dev.koi.core.runner.ServiceSpec;
 import dev.koi.services.FolderScan;
+import dev.koi.services.LapseOutlook;
 import dev.koi.services.LeaseGaps;
 import dev.koi.services.NestedMounts;
 import dev.koi.services.ServiceChecks;
@@ -56,7 +56,7 @@ final class ServiceConfChecks {
     checkMounts(group, NestedMounts.declared(configuration, group), "koi.conf");
     GroupStorage storage =
         new GroupStorage(scan.services().stream().map(GroupStorage.Member::of).toList());
-    Map<String, ServiceSpec> specs = new TreeMap<>();
+    Map<String, LapseOutlook.Member> specs = new TreeMap<>();
     for (FolderScan.Service service : scan.services()) {
       ServiceConf conf = service.conf();
       Path file = service.path().resolve(ServiceConf.FILE_NAME);
@@ -77,10 +77,10 @@ final class ServiceConfChecks {
           boolean promotable = checks.installed(conf, service.path()).promotable();
           String disk = storage.sharedDisk(GroupStorage.Member.of(service));
           gaps.addAll(ofGroup.ofService(service.name().text(), conf.options(), promotable, disk));
-          specs.put(service.name().text(), LapseRules.spec(service, promotable));
+          specs.put(service.name().text(), LapseOutlook.Member.of(service, promotable));
         }
       } else {
-        specs.put(service.name().text(), LapseRules.spec(service, false));
+        specs.put(service.name().text(), LapseOutlook.Member.of(service, false));
       }
       String misfit = ShortLeases.misfit(configuration, group, conf.options().type());
       if (misfit != null) {
@@ -90,7 +90,7 @@ final class ServiceConfChecks {
     if (specs.size() < scan.services().size()) {
       lapseRules.addUnchecked(group);
     } else if (!specs.isEmpty()) {
-      lapseRules.add(group, specs);
+      lapseRules.add(group, specs.values());
     }
     String text =
         GatewayServices.missingAddress(

@@ -22,6 +22,7 @@ class ConfigCheckGroupsTest {
             + group("plain", "", run)
             + group("shared", "", run + "role any")
             + group("jobs", "", "type systemd\nunit app.service")
+            + group("unit", "", "type systemd\nunit shop.service\nsuspend true")
             + group("db", "", "replicated true")
             + group("left", "leftovers 10.0.0.9", run + "suspend true");
     Files.writeString(folder.resolve("db/s/.template"), "template postgresql { }");
@@ -33,13 +34,14 @@ class ConfigCheckGroupsTest {
         .contains(
             "db: suspended (s is frozen if koi has started it)",
             "frozen: suspended (s is frozen)",
-            "jobs: demoted, because s has the systemd unit app.service, which koi cannot suspend",
+            "jobs, plain: demoted, because s lacks `suspend true`",
+            "unit: suspended (s is frozen unless its status has a notice)",
             "off: demoted, because s has `suspend false`",
-            "plain: demoted, because s is not known to be safe to freeze",
             "shared: suspended (s keeps running)",
             "left: demoted, because the group has leftovers");
     assertThat(check(groups).out())
-        .contains("frozen, jobs, left, off, plain, shared: demoted, because a suspension needs");
+        .contains(
+            "frozen, jobs, left, off, plain, shared, unit: demoted, because a suspension needs");
   }
 
   @Test

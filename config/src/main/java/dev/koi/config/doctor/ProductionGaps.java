@@ -120,6 +120,10 @@ public final class ProductionGaps {
 
   private void reported(Installed service) {
     for (NodeSetup.Lacking lack : service.lacks()) {
+      if (lack.topic().equals(NodeSetup.Lacking.SUSPENSION)) {
+        suspension(service, lack.line());
+        continue;
+      }
       String text =
           switch (lack.topic()) {
             case "tls" -> "offers its clients no TLS";
@@ -128,6 +132,19 @@ public final class ProductionGaps {
             default -> "lacks " + lack.topic();
           };
       addToService(lack.topic(), service, text, "", List.of(lack.line()));
+    }
+  }
+
+  private void suspension(Installed service, String line) {
+    if (facts.level() >= FeatureLevel.WIDER_SUSPENSION
+        && failsOver(groups.getOrDefault(service.group(), List.of()))) {
+      addToService(
+          NodeSetup.Lacking.SUSPENSION,
+          service,
+          "is stopped by a short disturbance. koi can freeze and resume it instead, but then kills"
+              + " a replaced master without its stop",
+          "decline with `suspend false`, or ",
+          List.of(line));
     }
   }
 
@@ -190,7 +207,12 @@ public final class ProductionGaps {
       add(
           "fence",
           group,
-          sharesDisk ? disk : paused,
+          sharesDisk
+              ? disk
+              : paused
+                  + (facts.level() < FeatureLevel.WIDER_SUSPENSION
+                      ? ". Until `koi upgrade finalize`, class fence ends its suspensions"
+                      : ""),
           "add this to %s, with your devices (docs/how-to/add-fencing.md)"
               .formatted(settingsFile()),
           fenceLines(group, placed, virtual));

@@ -29,6 +29,7 @@ class ProductionGapsTest {
   private Set<String> drilled = Set.of();
   private @Nullable String disk;
   private boolean docker;
+  private int level = 7;
   private List<Lacking> lacks = List.of();
   private @Nullable ExportRecord exported = new ExportRecord(2, "first");
   private List<String> groups = List.of("default");
@@ -50,7 +51,7 @@ class ProductionGapsTest {
     }
     ExportRecord present = store ? new ExportRecord(2, "first") : null;
     return ProductionGaps.of(
-        new ProductionGaps.Facts(setups, unknown, 6, nodes.size(), drilled, present, exported));
+        new ProductionGaps.Facts(setups, unknown, level, nodes.size(), drilled, present, exported));
   }
 
   private List<String> checks() {
@@ -73,6 +74,17 @@ class ProductionGapsTest {
     assertThat(checks())
         .containsExactly("backups", "tls", "memory", "alerts", "drills", "fence", "export");
     assertThat(gaps().get(1).lines()).containsExactly("tls offer");
+  }
+
+  @Test
+  void aSuspensionIsOfferedWithItsPriceOnceTheClusterCanUseIt() {
+    lacks = List.of(new Lacking(Lacking.SUSPENSION, "suspend true"));
+    assertThat(checks()).containsExactly("suspension");
+    assertThat(gaps().getFirst().text()).contains("kills a replaced master without its stop");
+    level = 6;
+    virtual = true;
+    assertThat(checks()).containsExactly("fence");
+    assertThat(gaps().getFirst().text()).contains("class fence ends its suspensions");
   }
 
   @Test

@@ -688,7 +688,7 @@ public final class Elector {
       }
       return null;
     }
-    if (desk.graceFrom() != null && holder.timing().kind() == GroupClass.GRACEFUL) {
+    if (desk.graceFrom() != null) {
       Moment graceEnd = desk.graceFrom().plus(RenewalGrace.of(holder.timing()));
       if (at.now().isBefore(graceEnd)) {
         recheckAt(graceEnd);

@@ -14,6 +14,7 @@ import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -204,10 +205,12 @@ public record Leadership(
   }
 
   /** Every holder gets a moment to renew (SAFETY S6). */
-  public Leadership withGrace(Moment now) {
+  public Leadership withGrace(Predicate<GroupName> applies, Moment now) {
     Leadership next = this;
     for (var desk : desks.entrySet()) {
-      next = next.with(desk.getKey(), desk.getValue().withGrace(now));
+      if (applies.test(desk.getKey())) {
+        next = next.with(desk.getKey(), desk.getValue().withGrace(now));
+      }
     }
     return next;
   }

@@ -4,6 +4,7 @@ import dev.koi.core.guard.Leftover;
 import dev.koi.core.message.Action;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
+import org.jspecify.annotations.Nullable;
 
 /** What a suspension of its group does with a service, or why it allows none (SAFETY S1). */
 public enum SuspensionRole {
@@ -15,6 +16,8 @@ public enum SuspensionRole {
   DATABASE,
   /** It is frozen, because it says {@code suspend true}. */
   DECLARED,
+  /** The same for a unit, if its status has found all of it in its slice (SAFETY S8). */
+  DECLARED_UNIT,
   /** It says {@code suspend false}. */
   TURNED_OFF,
   /** It has a mount, a unit, a container or an address that koi cannot restore. */
@@ -28,8 +31,12 @@ public enum SuspensionRole {
     if (Boolean.FALSE.equals(options.suspend())) {
       return TURNED_OFF;
     }
-    if (!spec.leftovers().stream().allMatch(Leftover::isOfVip)) {
+    Leftover unit = frozenUnit(options);
+    if (!spec.leftovers().stream().allMatch(each -> each.isOfVip() || each.equals(unit))) {
       return HAS_LEFTOVER;
+    }
+    if (unit != null) {
+      return DECLARED_UNIT;
     }
     if (options.type() instanceof ServiceType.Vip) {
       return ADDRESS;
@@ -43,5 +50,12 @@ public enum SuspensionRole {
     boolean promotable =
         spec.scripts().containsKey(Action.PROMOTE) || spec.scripts().containsKey(Action.DEMOTE);
     return promotable || options.replication() != null ? NEEDS_DEMOTE : UNAFFECTED;
+  }
+
+  /** The unit that a suspension freezes; null if the service has none. */
+  public static @Nullable Leftover frozenUnit(ServiceOptions options) {
+    return options.mayBeFrozen() && options.type() instanceof ServiceType.Systemd(String unit)
+        ? Leftover.named(unit)
+        : null;
   }
 }

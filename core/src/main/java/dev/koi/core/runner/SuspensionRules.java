@@ -1,5 +1,6 @@
 package dev.koi.core.runner;
 
+import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.Suspension.Scope;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.ServiceProblem;
@@ -50,8 +51,16 @@ public final class SuspensionRules {
       case ADDRESS -> Scope.EPOCH_TREE;
       case DATABASE -> serves && service.findings().freezable() ? database : null;
       case DECLARED -> serves ? Scope.DECLARED_TREES : null;
+      case DECLARED_UNIT -> serves && service.findings().freezable() ? Scope.DECLARED_TREES : null;
       case UNAFFECTED, TURNED_OFF, HAS_LEFTOVER, NEEDS_DEMOTE -> null;
     };
+  }
+
+  /** Whether a suspension removes or freezes this leftover of the group. */
+  public static boolean covers(RunnerState state, Leftover leftover) {
+    return leftover.isOfVip()
+        || state.services().values().stream()
+            .anyMatch(each -> leftover.equals(SuspensionRole.frozenUnit(each.spec().options())));
   }
 
   /** Whether this service runs in the tree that is never frozen. */
@@ -92,7 +101,11 @@ public final class SuspensionRules {
   private static boolean freezesBaseTree(RunnerState state) {
     return state.services().values().stream()
         .map(each -> SuspensionRole.of(each.spec()))
-        .anyMatch(role -> role == SuspensionRole.DATABASE || role == SuspensionRole.DECLARED);
+        .anyMatch(
+            role ->
+                role == SuspensionRole.DATABASE
+                    || role == SuspensionRole.DECLARED
+                    || role == SuspensionRole.DECLARED_UNIT);
   }
 
   /** What status says of a service from {@link #frozenAlong}. */

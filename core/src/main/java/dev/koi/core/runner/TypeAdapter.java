@@ -265,12 +265,15 @@ public record TypeAdapter(
   }
 
   /**
-   * The variables of the OCF resource agent API, a virtual IP's probe time, a unit's containers.
+   * The variables of the OCF resource agent API, a virtual IP's probe time, and those of a unit.
    */
   Map<String, String> environment(ServiceSpec spec, RunnerSettings group) {
     Map<String, String> variables = new TreeMap<>();
     if (spec.options().type() instanceof ServiceType.Vip vip && vip.probeTime() != null) {
       variables.put("KOI_VIP_PROBE_MS", Long.toString(vip.probeTime().toMillis()));
+    }
+    if (SuspensionRole.frozenUnit(spec.options()) != null) {
+      variables.put("KOI_SUSPEND", "1");
     }
     List<String> containers =
         spec.options().leftovers().stream()

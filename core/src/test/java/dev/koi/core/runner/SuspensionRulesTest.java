@@ -2,6 +2,7 @@ package dev.koi.core.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.Goal;
 import dev.koi.core.lease.Suspension;
 import dev.koi.core.message.Action;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
 class SuspensionRulesTest {
@@ -117,6 +119,46 @@ class SuspensionRulesTest {
     promote(DATABASE, proxy);
     assertThat(SuspensionRules.frozenAlong(stage.state, both)).containsExactly(proxy.name());
     assertThat(SuspensionRules.frozenAlong(stage.state, Set.of(DATABASE.name()))).isEmpty();
+  }
+
+  @Test
+  void aUnitIsFrozenOnlyWithTheKeyAndWhileItsStatusSaysSo() {
+    ServiceSpec unit = unit(true);
+    promote(unit);
+    pass(10_000);
+    end(stage.running("shop", Action.STATUS), 90, "KOI_FREEZABLE");
+    assertThat(SuspensionRules.scope(stage.state)).isEqualTo(Suspension.Scope.DECLARED_TREES);
+    assertThat(SuspensionRules.covers(stage.state, Leftover.named("shop.service"))).isTrue();
+    assertThat(SuspensionRules.covers(stage.state, Leftover.named("other.service"))).isFalse();
+    pass(10_000);
+    end(stage.running("shop", Action.STATUS), 90);
+    assertThat(SuspensionRules.scope(stage.state)).isNull();
+
+    assertThat(SuspensionRole.of(unit(null))).isEqualTo(SuspensionRole.HAS_LEFTOVER);
+    assertThat(SuspensionRole.of(unit(true, Leftover.named("other.service"))))
+        .isEqualTo(SuspensionRole.HAS_LEFTOVER);
+  }
+
+  private static ServiceSpec unit(@Nullable Boolean suspend, Leftover... leftovers) {
+    var options =
+        new ServiceOptions(
+            new ServiceType.Systemd("shop.service"),
+            null,
+            Map.of(),
+            null,
+            Map.of(),
+            null,
+            1,
+            1,
+            null,
+            List.of(leftovers),
+            Map.of(),
+            null,
+            false,
+            ServiceOptions.DEFAULT.probing(),
+            suspend,
+            ServiceOptions.DEFAULT.dependencies());
+    return Stage.spec("shop", null, Map.of(), false).with(options).adapted(false, "");
   }
 
   @Test

@@ -41,6 +41,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.SortedSet;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -298,7 +299,10 @@ public final class Controller {
     if (state.agreed().level() >= FeatureLevel.SUSPENSION
         && self.configuration().cluster().allowsSuspension()
         && grace.step(agreement.term(), state.leads(), state.followsQuorum(now), lease, now)) {
-      state.setLeadership(leadership().withGrace(now));
+      boolean disks = self.configuration().fencesDisks();
+      Predicate<GroupName> applies =
+          name -> RenewalGrace.appliesTo(name, state.agreed(), state.heard(), disks);
+      state.setLeadership(leadership().withGrace(applies, now));
     }
   }
 

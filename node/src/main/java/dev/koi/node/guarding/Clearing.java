@@ -4,6 +4,8 @@ import dev.koi.core.guard.Leftover;
 import dev.koi.core.guard.Removal;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.runner.Ending;
+import dev.koi.core.runner.RunnerState;
+import dev.koi.core.runner.SuspensionRules;
 import dev.koi.core.time.Moment;
 import dev.koi.node.events.Diary;
 import dev.koi.node.events.EndingWords;
@@ -88,9 +90,10 @@ final class Clearing {
     return removal.left().stream().map(Leftover::name).toList();
   }
 
-  /** Whether all that may be there belongs to virtual IPs, so that a suspension can remove it. */
-  boolean hasOnlyVirtualIps() {
-    return removal.left().stream().allMatch(Leftover::isOfVip);
+  /** Whether a suspension of these services removes or freezes all that may be there. */
+  boolean allowsSuspension(@Nullable RunnerState services) {
+    return services != null
+        && removal.left().stream().allMatch(each -> SuspensionRules.covers(services, each));
   }
 
   /** Takes what a predecessor {@link #expected}. */

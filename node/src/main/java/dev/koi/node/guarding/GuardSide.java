@@ -201,7 +201,7 @@ public final class GuardSide {
             && !willEnd(lease, watch)
             && !watchmen.mayBeWaking(lease.timing().budget(), now);
     boolean armed = guarding.stage() == Guarding.Stage.ARMED && guarding.refusal() == null;
-    boolean permits = permit != null && armed && !unguarded && clearing.hasOnlyVirtualIps();
+    boolean permits = permit != null && armed && !unguarded && clearing.allowsSuspension(known);
     boolean resumes = mayResume && lease.mayBegin(now) && cover(lease, watch, now) == Cover.ARMED;
     suspension = guards.requestSuspension(group, lease.epoch(), permits ? permit : null, resumes);
     if (unguarded && suspension.isActive() && suspension.state() != Suspension.State.SUSPENDED) {

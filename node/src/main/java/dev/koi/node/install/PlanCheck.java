@@ -95,7 +95,7 @@ final class PlanCheck {
         new PromiseReview(plan, check.machine).run();
         UnitRelease.warn(plan);
         RunningUnits.find(plan);
-        plan.warnings.addAll(StallNotes.of(plan));
+        plan.warnings.addAll(StallNotes.of(plan, check.machine, root.resolve("service")));
       }
     } catch (TemplateException e) {
       plan.error("", e);
@@ -112,6 +112,12 @@ final class PlanCheck {
         machine.availability(wanted.conf()).stream().map(Mistake::text).toList());
     if (plan.target.mode() == Target.Mode.ROLL_OUT) {
       TemplateException.throwIfAny(machine.restartPolicies(wanted.conf().options()));
+      if (wanted.conf().options().mayBeFrozen()) {
+        TemplateException.throwIfAny(
+            machine.suspensionObstacles(wanted.conf().options()).stream()
+                .map(cause -> "suspend: koi cannot freeze the unit, because " + cause)
+                .toList());
+      }
     }
     String user = wanted.conf().options().user();
     if (user != null && !ServiceChecks.hasUser(user)) {

@@ -252,6 +252,7 @@ record ServicePlan(
             || !TemplateCatalog.reloadedVariables(wanted.template()).containsAll(variables)
             || before.role() != after.role()
             || !Objects.equals(before.dependencies().login(), after.dependencies().login())
+            || (after.mayBeFrozen() && !before.mayBeFrozen())
             || (before.replication() == null) != (after.replication() == null);
     // A ranking check starts nothing, so its next run is all that new files need.
     boolean checksOnly = !restart && before.ranksOnly() && after.ranksOnly();

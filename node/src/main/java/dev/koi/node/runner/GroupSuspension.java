@@ -1,7 +1,7 @@
 package dev.koi.node.runner;
 
 import dev.koi.core.agreed.FeatureLevel;
-import dev.koi.core.lease.GroupClass;
+import dev.koi.core.elector.RenewalGrace;
 import dev.koi.core.lease.RunnerLease;
 import dev.koi.core.lease.Suspension;
 import dev.koi.core.message.ServiceProblem;
@@ -48,6 +48,14 @@ final class GroupSuspension {
 
   Interruption interruption() {
     return interruption;
+  }
+
+  /** Whether the group is suspended and will not resume (SAFETY S4, S9). */
+  boolean isHopeless(RunnerLease lease) {
+    GroupWorker.Orders orders = worker.orders();
+    boolean fenced =
+        orders != null && orders.state().fencing() && orders.state().epoch().equals(lease.epoch());
+    return interruption.isExhausted(lease.timing()) || (fenced && guards.suspension().isActive());
   }
 
   /** Whether the cluster and this machine allow suspensions at all. */
@@ -179,8 +187,11 @@ final class GroupSuspension {
   @SuppressWarnings("ReferenceEquality") // an unchanged state is the same object
   private Suspension.@Nullable Scope permit(RunnerLease lease) {
     boolean kept = worker.givingUp() == null && !lease.isDisarmed();
+    GroupWorker.Orders orders = worker.orders();
     boolean plain =
-        lease.timing().kind() == GroupClass.GRACEFUL
+        orders != null
+            && RenewalGrace.suitsClass(
+                lease.timing().kind(), orders.level(), self.configuration().fencesDisks())
             && worker.assignment().guarded().leftovers().isEmpty();
     if (!kept || !plain || !isAvailable()) {
       return null;

@@ -740,7 +740,7 @@ final class GroupWorker implements WorkerState {
     if (lease != null && !maintained && givingUp() == null && ties.mustLeave()) {
       keep(holder.followStandby());
     }
-    if (lease != null && interruption().isExhausted(lease.timing())) {
+    if (lease != null && suspension.isHopeless(lease)) {
       keep(holder.abandon());
     }
     keep(holder.tick(at, now));

@@ -61,7 +61,8 @@ class RunningUnitsTest {
   private static void note(CopyPlan plan, String unit, List<String> jobs) throws IOException {
     ServicePlan service =
         plan.services.stream().filter(each -> each.wanted() != null).findFirst().orElseThrow();
-    var active = new UnitFacts(unit, true, "active", "enabled", true, List.of(), List.of());
+    var active =
+        new UnitFacts(unit, true, "active", "enabled", true, List.of(), List.of(), List.of());
     var units =
         new ServiceUnits(
             service.group(),

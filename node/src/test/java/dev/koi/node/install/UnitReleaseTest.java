@@ -33,7 +33,8 @@ class UnitReleaseTest {
 
   @Test
   void aRemovalNamesTheUnitsThatABootWouldStart() {
-    var stopped = new UnitFacts("a", true, "inactive", "enabled", true, List.of(), List.of());
+    var stopped =
+        new UnitFacts("a", true, "inactive", "enabled", true, List.of(), List.of(), List.of());
     var idle =
         new ServiceUnits(GroupName.DEFAULT, Path.of("/s"), Kind.MASTER_ONLY, "a", List.of(stopped));
     assertThat(UnitRelease.warnings(idle))
@@ -47,6 +48,6 @@ class UnitReleaseTest {
   }
 
   private static UnitFacts unit(String id, String state) {
-    return new UnitFacts(id, true, "active", state, true, List.of(), List.of());
+    return new UnitFacts(id, true, "active", state, true, List.of(), List.of(), List.of());
   }
 }

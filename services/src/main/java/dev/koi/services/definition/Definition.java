@@ -8,6 +8,7 @@ import dev.koi.config.info.Position;
 import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.services.LapseOutlook;
 import dev.koi.services.ServiceKeys;
 import dev.koi.services.template.TemplateCatalog;
 import dev.koi.wire.api.Bundle;
@@ -166,10 +167,22 @@ public final class Definition {
           if (usesProbeOfContainer(service)) {
             used.add(new Feature("probe_interval without probe", FeatureLevel.DEFAULTS));
           }
+          if (suspendsUnit(service)) {
+            used.add(new Feature("suspend true for a unit", FeatureLevel.WIDER_SUSPENSION));
+          }
         });
     return used.stream()
         .filter(feature -> feature.level() > FeatureLevel.DEFINITION)
         .max(Comparator.comparingInt(Feature::level));
+  }
+
+  private static boolean suspendsUnit(Entry service) {
+    List<Entry> keys = new ArrayList<>(service.children());
+    keys.addAll(Entries.inside(service.children(), DefinitionTree.NODE));
+    return Stream.of(DefinitionTree.TEMPLATE, "type")
+            .flatMap(key -> Entries.all(keys, key).stream())
+            .anyMatch(entry -> "systemd".equals(entry.value()))
+        && keys.stream().anyMatch(LapseOutlook::allowsFreezing);
   }
 
   /** Earlier releases refuse that, since their template has no probe. */

@@ -12,6 +12,7 @@ import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceRole;
 import dev.koi.core.service.ServiceType;
 import dev.koi.services.FolderScan;
+import dev.koi.services.LapseOutlook;
 import dev.koi.services.ServiceMarker;
 import dev.koi.wire.api.NodeSetup;
 import dev.koi.wire.api.NodeSetup.Installed;
@@ -49,13 +50,26 @@ public final class InstalledServices {
         List<FolderScan.Service> found = FolderScan.of(folder.getValue()).services();
         GroupStorage storage =
             new GroupStorage(found.stream().map(GroupStorage.Member::of).toList());
+        // Without its meta-data, an agent is taken to be promotable, and then nothing is offered.
+        List<LapseOutlook.Member> members =
+            found.stream()
+                .map(service -> LapseOutlook.Member.of(service, isAgent(service)))
+                .toList();
+        List<ServiceName> stopped = new LapseOutlook(configuration, group, members).lackingTheKey();
         for (FolderScan.Service service : found) {
-          all.add(
-              describe(configuration, group, service, storage, lacks.apply(group, service.name())));
+          List<Lack> lacking = new ArrayList<>(lacks.apply(group, service.name()));
+          if (stopped.contains(service.name())) {
+            lacking.add(new Lack(NodeSetup.Lacking.SUSPENSION, "suspend true"));
+          }
+          all.add(describe(configuration, group, service, storage, lacking));
         }
       }
     }
     return all;
+  }
+
+  private static boolean isAgent(FolderScan.Service service) {
+    return service.conf().options().type() instanceof ServiceType.Ocf;
   }
 
   private static Installed describe(

@@ -23,6 +23,7 @@ import java.util.List;
  * @param named the unit that its service.conf names; empty unless it has type systemd
  * @param units with type systemd, that unit and then those that koi stops with it
  * @param hasLogin whether they get {@code DATABASE_URL}
+ * @param mayBeFrozen whether it has {@code suspend true}
  */
 public record ServiceUnits(
     GroupName group,
@@ -30,12 +31,13 @@ public record ServiceUnits(
     Kind kind,
     String named,
     List<UnitFacts> units,
-    boolean hasLogin) {
+    boolean hasLogin,
+    boolean mayBeFrozen) {
 
   /** Units that get nothing but a block. */
   public ServiceUnits(
       GroupName group, Path folder, Kind kind, String named, List<UnitFacts> units) {
-    this(group, folder, kind, named, units, false);
+    this(group, folder, kind, named, units, false, false);
   }
 
   /** Where two services have the same unit, the earlier kind decides. */
@@ -70,7 +72,8 @@ public record ServiceUnits(
           onMaster ? Kind.MASTER_ONLY : Kind.OTHER_ROLE,
           unit,
           withRelated(unit),
-          options.dependencies().login() != null);
+          options.dependencies().login() != null,
+          options.mayBeFrozen());
     }
     List<String> names = new ArrayList<>();
     Kind kind = Kind.SERVER;

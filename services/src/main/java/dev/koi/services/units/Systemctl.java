@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Asks this machine's systemd. The methods block. */
@@ -45,6 +46,22 @@ public final class Systemctl {
     Stream<String> show = Stream.of("show", "--value", "--property=" + name, "--");
     return String.join(" ", run(Stream.concat(show, Stream.of(unit)).toArray(String[]::new)))
         .strip();
+  }
+
+  /**
+   * The unit's {@code WatchdogSec=} if it is under a minute; systemd shows it only while it runs.
+   */
+  public static Optional<String> shortWatchdog(String unit) throws IOException {
+    return show(unit).loaded() ? shortWatchdog(run("cat", "--", unit)) : Optional.empty();
+  }
+
+  static Optional<String> shortWatchdog(List<String> unitFile) {
+    return unitFile.stream()
+        .map(line -> line.replaceAll("\\s", ""))
+        .filter(line -> line.startsWith("WatchdogSec="))
+        .reduce((_, last) -> last)
+        .filter(
+            line -> line.matches("\\w+=(?!0\\D*$)([1-5]?\\d(\\.\\d+)?(s\\w*)?|\\d{1,4}ms\\w*)"));
   }
 
   /** Whether the start jobs of the boot may still be waiting. */

@@ -11,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The drop-in that keeps one unit from starting, and gives it what its service.conf asks for.
@@ -51,6 +52,43 @@ public record UnitBlock(UnitFacts unit, ServiceUnits service) {
 
   private boolean getsLogin() {
     return service.hasLogin() && unit.id().endsWith(".service");
+  }
+
+  /**
+   * The slice that a suspension freezes, as guard/common/slices.c names it; null if there is none.
+   * A unit that runs keeps it without the key, since it may be suspended just now (SAFETY S8).
+   */
+  @Nullable String slice() {
+    String slice = "system-koi_" + plainName(service.named()) + ".slice";
+    boolean kept =
+        service.units().stream().anyMatch(each -> !each.isDown() && each.slices().contains(slice));
+    return service.kind() == Kind.MASTER_ONLY && (service.mayBeFrozen() || kept) ? slice : null;
+  }
+
+  /** Its drop-in, and that of its slice, with their texts. */
+  Map<Path, String> files(Path stateFolder, Path program) {
+    Map<Path, String> files = new LinkedHashMap<>();
+    String slice = slice();
+    if (slice != null) {
+      files.put(
+          UNIT_FOLDER.resolve(slice + ".d").resolve(FILE_PREFIX + "its-units.conf"),
+          header(stateFolder)
+              + owner(service.folder())
+              + "\n# A stop would remove its cgroup, which koi freezes in a suspension.\n"
+              + "[Unit]\nRefuseManualStart=yes\nRefuseManualStop=yes\n");
+    }
+    files.put(file(), text(stateFolder, program));
+    return files;
+  }
+
+  /** A timer wants the slice too, so that its cgroup exists before the first job. */
+  private String inSlice(String slice) {
+    String section =
+        unit.id().endsWith(".service")
+            ? "Service"
+            : unit.id().endsWith(".socket") ? "Socket" : null;
+    return "Wants=%1$s\nAfter=%1$s\n".formatted(slice)
+        + (section == null ? "" : "[%s]\nSlice=%s\n".formatted(section, slice));
   }
 
   /** The file with the {@code DATABASE_URL} of the service that names this unit. */
@@ -118,6 +156,8 @@ public record UnitBlock(UnitFacts unit, ServiceUnits service) {
   String text(Path stateFolder, Path program) {
     StringBuilder text = new StringBuilder(header(stateFolder));
     text.append(explanation()).append(blocks() ? block(program) : "");
+    String slice = slice();
+    text.append(slice == null ? "" : inSlice(slice));
     if (getsLogin()) {
       text.append("[Service]\nEnvironmentFile=-").append(loginFile(service.named())).append('\n');
     }

@@ -60,15 +60,20 @@ public final class UnitBlocks {
     List<ServiceUnits> services = services(groups, unknown, findings);
     List<UnitBlock> blocks = UnitBlock.of(services);
     Path state = Path.of(groups.configuration().node().stateDir()).toAbsolutePath().normalize();
+    List<Path> wanted = new ArrayList<>();
     for (UnitBlock block : blocks) {
+      wanted.add(block.file());
       try {
-        write(block, block.text(state, program()));
+        Map<Path, String> files = block.files(state, program());
+        wanted.addAll(files.keySet());
+        for (Map.Entry<Path, String> file : files.entrySet()) {
+          write(block, file.getKey(), file.getValue());
+        }
       } catch (IOException e) {
         findings.add(notBlocked(block, cause.apply(e)));
       }
     }
     try {
-      List<Path> wanted = blocks.stream().map(UnitBlock::file).toList();
       removeOthers(wanted, UnitBlock.header(state), unknown, services);
       if (mustReload) {
         Systemctl.reload();
@@ -149,8 +154,7 @@ public final class UnitBlocks {
     return Files.exists(program.normalize()) ? program.normalize() : program.toRealPath();
   }
 
-  private void write(UnitBlock block, String text) throws IOException {
-    Path file = block.file();
+  private void write(UnitBlock block, Path file, String text) throws IOException {
     if (!Files.exists(file) || !read(file).equals(text)) {
       Path folder = file.resolveSibling("");
       if (Files.notExists(folder)) {
@@ -159,7 +163,9 @@ public final class UnitBlocks {
       }
       DurableFiles.write(file, text, DurableFiles.PUBLIC);
       mustReload = true;
-    } else if (!isRead(block.unit(), file) && !isRead(Systemctl.show(block.unit().id()), file)) {
+    } else if (file.equals(block.file())
+        && !isRead(block.unit(), file)
+        && !isRead(Systemctl.show(block.unit().id()), file)) {
       mustReload = true; // an earlier process has ended before its reload
     }
   }

@@ -14,6 +14,7 @@ import java.util.stream.Stream;
  * @param wanted whether another unit, such as a target of the boot, would start it
  * @param related its socket, timer and path units, what those start, and its parts
  * @param dropIns the paths of those that systemd has read
+ * @param slices those that it wants, as it does by koi's drop-in
  */
 public record UnitFacts(
     String id,
@@ -22,11 +23,12 @@ public record UnitFacts(
     String fileState,
     boolean wanted,
     List<String> related,
-    List<String> dropIns) {
+    List<String> dropIns,
+    List<String> slices) {
 
   static final String PROPERTIES =
       "Id,LoadState,UnitFileState,WantedBy,RequiredBy,TriggeredBy,Triggers,Accept,ConsistsOf,"
-          + "DropInPaths,ActiveState";
+          + "DropInPaths,ActiveState,Wants";
 
   /** From the output of {@code systemctl show} for the unit of this name. */
   static UnitFacts parse(String name, List<String> lines) {
@@ -45,7 +47,8 @@ public record UnitFacts(
         shown.getOrDefault("UnitFileState", ""),
         !words(shown, "WantedBy", "RequiredBy", "TriggeredBy").isEmpty(),
         words(shown, "TriggeredBy", triggers, "ConsistsOf"),
-        words(shown, "DropInPaths"));
+        words(shown, "DropInPaths"),
+        words(shown, "Wants").stream().filter(other -> other.endsWith(".slice")).toList());
   }
 
   /** systemctl puts a word with a backslash in double quotes, and doubles the backslash. */
@@ -59,6 +62,10 @@ public record UnitFacts(
 
   public boolean failed() {
     return activeState.equals("failed");
+  }
+
+  boolean isDown() {
+    return failed() || activeState.equals("inactive");
   }
 
   public boolean isActive() {

@@ -69,6 +69,22 @@ class DefaultsTest {
   }
 
   @Test
+  void onlyAUnitOnTheMasterIsFrozenAndThatNeedsLevel7() {
+    String shop = "service shop { %s systemd  unit shop.service  suspend %s }";
+    for (String key : List.of("template", "type")) {
+      assertThat(parse(shop.formatted(key, "true")).newestFeature())
+          .contains(new Definition.Feature("suspend true for a unit", 7));
+      assertThat(parse(shop.formatted(key, "false")).newestFeature().orElseThrow().level())
+          .isEqualTo(6);
+    }
+    for (String key : List.of("role any", "role standby", "leftover docker/shop")) {
+      String text = "type systemd\nunit shop\nsuspend true\n" + key;
+      assertThat(ServiceConf.parse("service.conf", text).errors().toString())
+          .contains("suspend: koi ");
+    }
+  }
+
+  @Test
   void theProbeCanBeTurnedOffFromLevel6() {
     String off = WEB.formatted("probe_interval off");
     assertThat(interval("defaults 2\n" + off, A)).isEqualTo("off");

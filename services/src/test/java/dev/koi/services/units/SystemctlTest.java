@@ -39,6 +39,18 @@ class SystemctlTest {
   }
 
   @Test
+  void theLastWatchdogCountsIfItIsUnderAMinute() {
+    for (String value : List.of("5", "30s", "59 sec", "0.5s", "1500ms")) {
+      assertThat(Systemctl.shortWatchdog(List.of("WatchdogSec=1h", "WatchdogSec = " + value)))
+          .contains("WatchdogSec=" + value.replace(" ", ""));
+    }
+    for (String value : List.of("", "0", "0s", "60", "1min", "5m", "infinity")) {
+      assertThat(Systemctl.shortWatchdog(List.of("WatchdogSec=5", "WatchdogSec=" + value)))
+          .isEmpty();
+    }
+  }
+
+  @Test
   void startsASocketBeforeItsService() throws IOException {
     Systemctl.start(this::systemctl, List.of("a.service", "a.socket", "b.service"));
     assertThat(active).containsExactly("a.socket", "a.service", "b.service");

@@ -120,7 +120,8 @@ class UnitBlockTest {
     for (Kind kind : List.of(Kind.MASTER_ONLY, Kind.OTHER_ROLE)) {
       ServiceUnits plain = service("web", kind, "my-job.timer", "my-job.service");
       var service =
-          new ServiceUnits(plain.group(), plain.folder(), kind, plain.named(), plain.units(), true);
+          new ServiceUnits(
+              plain.group(), plain.folder(), kind, plain.named(), plain.units(), true, false);
       List<String> texts = texts(service);
 
       assertThat(texts).hasSize(kind == Kind.MASTER_ONLY ? 2 : 1);
@@ -131,6 +132,38 @@ class UnitBlockTest {
           .endsWith("[Service]\nEnvironmentFile=-/run/koi-logins/my_2djob.timer\n");
       assertThat(texts.getLast().contains("Assert")).isEqualTo(kind == Kind.MASTER_ONLY);
       assertThat(UnitBlock.isFor(texts.getLast(), plain.folder())).isTrue();
+    }
+  }
+
+  @Test
+  void allUnitsOfAServiceThatMayBeFrozenShareASliceThatRefusesAStop() {
+    ServiceUnits plain = service("web", Kind.MASTER_ONLY, "a-b.service", "a.socket", "a.timer");
+    var service =
+        new ServiceUnits(
+            plain.group(), plain.folder(), plain.kind(), plain.named(), plain.units(), false, true);
+    String slice = "system-koi_a_2db.service.slice";
+    String wants = "Wants=" + slice + "\nAfter=" + slice + "\n";
+
+    assertThat(texts(service).get(0)).endsWith(wants + "[Service]\nSlice=" + slice + "\n");
+    assertThat(texts(service).get(1)).endsWith(wants + "[Socket]\nSlice=" + slice + "\n");
+    assertThat(texts(service).get(2)).endsWith(wants);
+    assertThat(
+            UnitBlock.of(List.of(service))
+                .getFirst()
+                .files(Path.of("/state"), Path.of("/program"))
+                .get(UnitBlock.UNIT_FOLDER.resolve(slice + ".d/zz-koi-runs-its-units.conf")))
+        .contains("RefuseManualStop=yes");
+    assertThat(texts(plain)).noneMatch(text -> text.contains(slice));
+  }
+
+  @Test
+  void withoutTheKeyAUnitKeepsItsSliceUntilItHasStopped() {
+    for (String state : List.of("active", "inactive")) {
+      List<String> shown = List.of("ActiveState=" + state, "Wants=system-koi_a.service.slice");
+      List<UnitFacts> units = List.of(UnitFacts.parse("a.service", shown));
+      var service =
+          new ServiceUnits(GroupName.DEFAULT, Path.of("/s"), Kind.MASTER_ONLY, "a.service", units);
+      assertThat(texts(service).getFirst().contains("Slice=")).isEqualTo(state.equals("active"));
     }
   }
 

@@ -86,6 +86,9 @@ public record NodeSetup(
   @Json
   public record Lacking(String topic, String line) {
 
+    /** The topic of an application whose group a short disturbance stops. */
+    public static final String SUSPENSION = "suspension";
+
     public Lacking {
       Checks.present(topic, "lacks.topic");
       Checks.present(line, "lacks.line");
