@@ -169,10 +169,18 @@ public final class DefinedSettings {
     Walk walk = new Walk(problems);
     walk.file(sections);
     DurationSlips.check(walk.values(), problems);
+    ApiSettings.check(walk.values(), problems);
     walk.groups().values().forEach(group -> DurationSlips.check(group.values(), problems));
     return problems.inOrder().stream()
         .map(p -> new Mistake(new Position(p.file(), p.line(), p.column()), p.text()))
         .toList();
+  }
+
+  /** The keys that name a group which these sections lack, or their own group. */
+  public static List<Mistake> wrongGroups(List<Entry> sections) {
+    Walk walk = new Walk(new Problems()); // check() reports all other mistakes
+    walk.file(sections);
+    return GroupReferences.mistakes(walk);
   }
 
   /** Whether a parameter or variable of this name is taken for a secret. */

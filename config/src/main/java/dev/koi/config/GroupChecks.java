@@ -102,6 +102,7 @@ final class GroupChecks {
       count(name, group);
       accepted.put(name, group);
     }
+    GroupReferences.mistakes(walk).forEach(m -> report(new Violation(m.at(), m.text()), ""));
     return accepted;
   }
 

@@ -3,6 +3,7 @@ package dev.koi.config;
 import dev.koi.core.agreed.GroupSpec;
 import dev.koi.core.guard.Leftover;
 import dev.koi.core.lease.Timing;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ZoneName;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param leaseFromScript a package without a configured profile: its script's time-outs set the
  *     lease
  * @param failback null: never
+ * @param apartFrom not replicated: each runner reports whether it holds one of these groups
  */
 public record GroupConfig(
     GroupSpec.Type type,
@@ -29,12 +31,14 @@ public record GroupConfig(
     List<NodeName> prefer,
     @Nullable Duration failback,
     List<Leftover> leftovers,
-    @Nullable ZoneName preferZone) {
+    @Nullable ZoneName preferZone,
+    List<GroupName> apartFrom) {
 
   public GroupConfig {
     runners = List.copyOf(runners);
     prefer = List.copyOf(prefer);
     leftovers = List.copyOf(leftovers);
+    apartFrom = List.copyOf(apartFrom);
   }
 
   /** The part that is replicated. */

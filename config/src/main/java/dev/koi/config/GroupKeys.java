@@ -1,6 +1,7 @@
 package dev.koi.config;
 
 import dev.koi.core.lease.Profile;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ZoneName;
 import java.time.Duration;
@@ -56,6 +57,14 @@ final class GroupKeys {
               "The [zone](../explanation/zones.md) that should hold it. Its nodes come after those"
                   + " of `prefer`.")
           .inPlace();
+  static final Setting<List<GroupName>> APART_FROM =
+      Setting.optional(
+              "group.apart_from",
+              new Kind.Listed<>(new Kind.Group(), "list of group names"),
+              "none",
+              "Groups whose masters it [avoids](groups.md#placement).")
+          .inPlace();
+
   static final Setting<Duration> FAILBACK =
       Setting.of(
               "group.failback",
@@ -79,7 +88,17 @@ final class GroupKeys {
           .inPlace();
 
   static final List<Setting<?>> ALL =
-      List.of(FOLDER, TYPE, PROFILE, RUNNERS, PREFER, PREFER_ZONE, FAILBACK, ROLE, PACKAGE_FOLDER);
+      List.of(
+          FOLDER,
+          TYPE,
+          PROFILE,
+          RUNNERS,
+          PREFER,
+          PREFER_ZONE,
+          APART_FROM,
+          FAILBACK,
+          ROLE,
+          PACKAGE_FOLDER);
 
   private GroupKeys() {}
 }

@@ -72,6 +72,7 @@ final class GroupSections {
                 GroupKeys.RUNNERS,
                 GroupKeys.PREFER,
                 GroupKeys.PREFER_ZONE,
+                GroupKeys.APART_FROM,
                 GroupKeys.FAILBACK,
                 GroupKeys.PROFILE)
             .anyMatch(keys::isWritten);
@@ -113,6 +114,7 @@ final class GroupSections {
         keys.or(GroupKeys.PREFER, List.of()).stream().distinct().toList(),
         failback.isZero() ? null : failback,
         keys.get(ClassSettings.LEFTOVERS),
-        keys.find(GroupKeys.PREFER_ZONE));
+        keys.find(GroupKeys.PREFER_ZONE),
+        keys.or(GroupKeys.APART_FROM, List.of()).stream().distinct().toList());
   }
 }

@@ -2,6 +2,7 @@ package dev.koi.config;
 
 import dev.koi.core.event.What;
 import dev.koi.core.guard.Leftover;
+import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ZoneName;
 import java.net.URI;
@@ -177,6 +178,21 @@ sealed interface Kind<T> {
     @Override
     public String described() {
       return "node name";
+    }
+  }
+
+  /** The name of a group. */
+  record Group() implements Kind<GroupName> {
+    @Override
+    public Reading<GroupName> read(String text) {
+      return GroupName.isLegal(text)
+          ? Reading.good(new GroupName(text))
+          : Reading.expected("the name of a group", text);
+    }
+
+    @Override
+    public String described() {
+      return "group name";
     }
   }
 

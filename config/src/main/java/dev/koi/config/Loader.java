@@ -172,6 +172,7 @@ public final class Loader {
     }
     DurationSlips.check(walk.values(), problems);
     walk.groups().values().forEach(group -> DurationSlips.check(group.values(), problems));
+    ApiSettings.check(walk.values(), problems);
     Checks checks = new Checks(walk.values(), problems, origin, otherwise, open);
     Map<GroupName, GroupConfig> groups =
         new GroupChecks(walk, problems, otherwise, starting)

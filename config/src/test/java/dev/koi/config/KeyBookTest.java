@@ -72,6 +72,7 @@ class KeyBookTest {
             "group.default.runners null 0",
             "group.default.prefer a 3",
             "group.default.prefer_zone null 0",
+            "group.default.apart_from null 0",
             "group.default.failback never 0",
             "group.default.class watchdog 0",
             "group.default.leftovers 10.0.0.9 4",

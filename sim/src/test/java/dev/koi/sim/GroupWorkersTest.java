@@ -101,6 +101,34 @@ class GroupWorkersTest {
   }
 
   @Test
+  void aGrantAvoidsTheMasterOfAGroupApartInBothDirectionsAndSharesItsNodeIfItMust() {
+    GroupName other = new GroupName("other");
+    sections.put(DB, unpreferred("/srv/db"));
+    sections.put(WEB, unpreferred("/srv/web", DB));
+    sections.put(other, unpreferred("/srv/other"));
+    reconfigure();
+    assertThat(masters(WEB)).as("no master moves for it").containsExactly("a");
+    assertThat(masters(DB)).containsExactly("a");
+
+    // Node b holds more groups, so only apart_from speaks for it.
+    order(Request.ofGroup(Command.MOVE, "other", "b"));
+    order(Request.ofGroup(Command.MOVE, "default", "b"));
+    for (GroupName group : List.of(WEB, DB)) {
+      order(Request.ofGroup(Command.DEMOTE, group.text(), null));
+      order(Request.ofGroup(Command.ELECT, group.text(), null));
+      assertThat(masters(group)).containsExactly("b");
+      order(Request.ofGroup(Command.MOVE, group.text(), "a"));
+    }
+    assertThat(answer(Request.of(Command.FAILOVERS))).contains("apart_from separates");
+
+    order(Request.ofGroup(Command.MOVE, "web", "b"));
+    far.cut(far.nodes.get(1), true);
+    far.pass(SOON);
+    assertThat(masters(WEB)).containsExactly("a");
+    assertThat(masters(DB)).containsExactly("a");
+  }
+
+  @Test
   void aHangingScriptDelaysNoOtherGroup() {
     slow = launch -> launch.label().equals("web: s demote");
     launched.clear();
@@ -323,7 +351,24 @@ class GroupWorkersTest {
         List.of(new NodeName("a")),
         null,
         List.of(leftovers),
-        null);
+        null,
+        List.of());
+  }
+
+  private static GroupConfig unpreferred(String folder, GroupName... apartFrom) {
+    Profile profile = Profile.FAST;
+    return new GroupConfig(
+        GroupSpec.Type.SCRIPT,
+        folder,
+        profile.lease(),
+        false,
+        profile.statusInterval(),
+        List.of(new NodeName("a"), new NodeName("b")),
+        List.of(),
+        null,
+        List.of(),
+        null,
+        List.of(apartFrom));
   }
 
   private void reconfigure() {

@@ -65,6 +65,9 @@ public final class SharedSettings {
               if (group.preferZone() != null) {
                 all.add(name.text(), "prefer_zone", group.preferZone());
               }
+              if (!group.apartFrom().isEmpty()) {
+                all.add(name.text(), "apart_from", group.apartFrom());
+              }
               all.add(name.text(), "failback", group.failback());
               all.add(name.text(), "leftovers", group.spec().resources());
             });

@@ -60,7 +60,7 @@ public final class CredentialFiles {
   /** Reads those that this node uses. It blocks. */
   public static CredentialFiles read(Configuration configuration) {
     CredentialFiles all = new CredentialFiles();
-    if (!configuration.api().listen().isEmpty()) {
+    if (configuration.api().isOn()) {
       all.add(API_CERTIFICATE, configuration.api().tlsCert());
       all.add(API_KEY, configuration.api().tlsKey());
       if ((configuration.api().tlsCert() == null) != (configuration.api().tlsKey() == null)) {

@@ -120,6 +120,12 @@ public final class FeatureLevel {
   /** A service may start after one of another group, and a database may declare its owner. */
   public static final int DEPENDENCIES = 7;
 
+  /** The group key {@code apart_from}. */
+  public static final int APART_FROM = 7;
+
+  /** The keys {@code api.patroni_listen} and {@code api.patroni_group}. */
+  public static final int PATRONI_ROUTES = 7;
+
   /** A unit and a group of class fence may be suspended. */
   public static final int WIDER_SUSPENSION = 7;
 

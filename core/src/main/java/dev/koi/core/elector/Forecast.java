@@ -290,7 +290,8 @@ public final class Forecast {
         r.replica(),
         r.resources(),
         r.exclusion(),
-        r.prepareTimeout());
+        r.prepareTimeout(),
+        r.holdsApart());
   }
 
   private void report(Peer peer, GroupName name, UnaryOperator<GroupReport> change) {

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the next holder of a group: the node that an administrator named; otherwise by health,
  * then by whether clients could use it, then by the ranking checks, then by {@code prefer}, then by
- * the fewest groups held, then by the longest uptime. One instance serves one decision, and counts
- * the grants of that decision and the pending ones as held.
+ * {@code apart_from}, then by the fewest groups held, then by the longest uptime. One instance
+ * serves one decision, and counts the grants of that decision and the pending ones as held.
  */
 final class Placement {
 
@@ -86,6 +86,11 @@ final class Placement {
         && report.problems().stream().anyMatch(problem -> problem.finding().asksForMove());
   }
 
+  private static boolean holdsApart(GroupName group, Peer peer) {
+    GroupReport report = peer.group(group);
+    return report != null && report.holdsApart();
+  }
+
   /** The nodes that prepare for a move without a target: the first of the healthiest candidates. */
   List<NodeId> successors(GroupName group) {
     List<Ranked> able =
@@ -124,6 +129,7 @@ final class Placement {
             .thenComparing(r -> r.peer().health().unsteady())
             .thenComparingInt(Ranked::checks)
             .thenComparingInt(Ranked::preference)
+            .thenComparing(r -> holdsApart(group, r.peer()))
             .thenComparingInt(Ranked::masters)
             .thenComparing(r -> r.peer().uptime(at.now()), Comparator.reverseOrder())
             .thenComparing(r -> r.peer().card().name())
@@ -157,6 +163,10 @@ final class Placement {
     if (best.preference() != GroupSpec.NOT_PREFERRED) {
       return Preference.PREFERRED;
     }
+    if (!holdsApart(group, best.peer())
+        && equal.stream().anyMatch(r -> holdsApart(group, r.peer()))) {
+      return Preference.APART;
+    }
     boolean byLoad = equal.stream().anyMatch(r -> r.masters() > best.masters());
     return byLoad ? Preference.FEWEST_MASTERS : Preference.LONGEST_UP;
   }
@@ -175,6 +185,9 @@ final class Placement {
   boolean isBetterStarting(GroupName group, Peer chosen) {
     for (Peer peer : at.heard().peers().values()) {
       int order = Integer.compare(preference(group, peer), preference(group, chosen));
+      if (order == 0) {
+        order = Boolean.compare(holdsApart(group, peer), holdsApart(group, chosen));
+      }
       if (order < 0 || (order == 0 && masters(peer.id()) < masters(chosen.id()))) {
         Fitness fitness = candidates.fitness(peer, group);
         if (fitness instanceof Fitness.NoReport || fitness instanceof Fitness.NotReady) {

@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  * @param resources the addresses, mounts and units of its services (SAFETY E10)
  * @param exclusion why its services' settings keep the group from this node; null if they do not
  * @param prepareTimeout how long a planned move waits for the scripts {@code prepare}; zero without any
+ * @param holdsApart this node holds a group that {@code apart_from} separates from this one
  */
 public record GroupReport(
     GroupName group,
@@ -48,7 +49,8 @@ public record GroupReport(
     @Nullable ReplicaReport replica,
     List<String> resources,
     @Nullable String exclusion,
-    Duration prepareTimeout) {
+    Duration prepareTimeout,
+    boolean holdsApart) {
 
   public GroupReport {
     services = List.copyOf(services);
@@ -75,7 +77,7 @@ public record GroupReport(
       GroupDigests digests) {
     this(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, digests, null, List.of(), null, Duration.ZERO);
+        problems, digests, null, List.of(), null, Duration.ZERO, false);
   }
 
   /** A report without digests. */
@@ -148,6 +150,7 @@ public record GroupReport(
         && resources.equals(before.resources)
         && Objects.equals(exclusion, before.exclusion)
         && prepareTimeout.equals(before.prepareTimeout)
+        && holdsApart == before.holdsApart
         && digests.services().equals(before.digests.services())
         && Objects.equals(decisiveReplica(), before.decisiveReplica())
         && areServicesLike(before.services);
@@ -175,7 +178,7 @@ public record GroupReport(
   public GroupReport since(@Nullable Duration failure) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, failure, services, failures,
-        problems, digests, replica, resources, exclusion, prepareTimeout);
+        problems, digests, replica, resources, exclusion, prepareTimeout, holdsApart);
   }
 
   /**
@@ -191,37 +194,43 @@ public record GroupReport(
     }
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, checks, failures,
-        problems, GroupDigests.NONE, decisiveReplica(), resources, exclusion, prepareTimeout);
+        problems, GroupDigests.NONE, decisiveReplica(), resources, exclusion, prepareTimeout, holdsApart);
   }
 
   public GroupReport with(GroupDigests next) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, next, replica, resources, exclusion, prepareTimeout);
+        problems, next, replica, resources, exclusion, prepareTimeout, holdsApart);
   }
 
   public GroupReport with(@Nullable ReplicaReport next) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, digests, next, resources, exclusion, prepareTimeout);
+        problems, digests, next, resources, exclusion, prepareTimeout, holdsApart);
   }
 
   public GroupReport withResources(List<String> next) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, digests, replica, next, exclusion, prepareTimeout);
+        problems, digests, replica, next, exclusion, prepareTimeout, holdsApart);
   }
 
   public GroupReport withExclusion(@Nullable String why) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, digests, replica, resources, why, prepareTimeout);
+        problems, digests, replica, resources, why, prepareTimeout, holdsApart);
   }
 
   public GroupReport withPrepareTimeout(Duration next) {
     return new GroupReport(
         group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
-        problems, digests, replica, resources, exclusion, next);
+        problems, digests, replica, resources, exclusion, next, holdsApart);
+  }
+
+  public GroupReport withHoldsApart(boolean next) {
+    return new GroupReport(
+        group, state, highest, dead, held, ready, resting, stray, cleaning, sinceFailure, services, failures,
+        problems, digests, replica, resources, exclusion, prepareTimeout, next);
   }
 
   /** Whether it reports a problem of this kind. */

@@ -145,6 +145,8 @@ public sealed interface ElectorReason extends Reason {
     LONGEST_UP,
     /** Of the ready runners it comes first in {@code prefer}. */
     PREFERRED,
+    /** Another ready runner holds a group that {@code apart_from} separates from this one. */
+    APART,
     /** Of the ready runners it holds the fewest groups. */
     FEWEST_MASTERS,
     /** Of the ready runners it has the fewest ranking checks that fail. */

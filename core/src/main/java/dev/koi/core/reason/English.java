@@ -272,6 +272,7 @@ public final class English {
       case NAMED -> "it was named";
       case LONGEST_UP -> "ready, and up the longest";
       case PREFERRED -> "ready, and preferred";
+      case APART -> "ready, and master of no group that apart_from separates from it";
       case FEWEST_MASTERS -> "ready, and master of the fewest groups";
       case USABLE -> "ready, and clients could not use another node that is";
       case FEWEST_FAILING_CHECKS -> "ready, and best by the ranking checks";

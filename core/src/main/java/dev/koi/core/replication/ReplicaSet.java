@@ -1,6 +1,7 @@
 package dev.koi.core.replication;
 
 import dev.koi.core.name.Epoch;
+import dev.koi.core.name.NodeId;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -119,6 +120,30 @@ public record ReplicaSet(
   /** How many members must answer so that one of them holds every acknowledged write. */
   public int quorum() {
     return members.size() - required;
+  }
+
+  /** What the acknowledgement of a write needs of a replica. */
+  public enum Part {
+    MASTER,
+    /** Every write waits for it. */
+    SYNC,
+    /** Every write waits for some of the standbys, of which it is one. */
+    QUORUM,
+    /** It is no longer a standby of the assignment, but the master may still count on it. */
+    LEAVING,
+    /** No write waits for it. */
+    ASYNC,
+  }
+
+  public Part partOf(NodeId node) {
+    if (master.id().equals(node)) {
+      return Part.MASTER;
+    }
+    if (sync.count() > 0 && sync.standbys().stream().anyMatch(each -> each.id().equals(node))) {
+      return quorum() == 1 ? Part.SYNC : Part.QUORUM;
+    }
+    boolean member = members.stream().anyMatch(each -> each.id().equals(node));
+    return member && (required > 0 || sync.count() > 0) ? Part.LEAVING : Part.ASYNC;
   }
 
   /** The next version, with this limit. */

@@ -68,6 +68,7 @@ import java.util.TreeSet;
  *   b silent|heard|late|punctual
  *   b db ready|unready|failed|deaf|stuck|stray|tame    deaf: takes no grant; stuck: does not release
  *   b db resumed|steady  whether it has just come out of a suspension
+ *   apart db web         the runners report whether they hold the other of these groups
  *   b remembers EPOCH    b has recorded an epoch from before this store
  *   restored             the state is as after `koi restore` on a, which begins to lead
  *   elected              a begins to lead again, and has not heard the silent nodes
@@ -122,6 +123,7 @@ final class GroupCluster {
   private final List<Change> log = new ArrayList<>();
   private final Set<GroupName> heldBack = new TreeSet<>();
   private final Map<GroupName, Class<?>> waits = new TreeMap<>();
+  private final Map<GroupName, GroupName> apart = new TreeMap<>();
   private final List<String> said = new ArrayList<>();
   private final MaintenanceTimers timers = new MaintenanceTimers();
   private long stepMillis = 20;
@@ -146,6 +148,10 @@ final class GroupCluster {
               .forEach(name -> nodes.computeIfAbsent(name, _ -> new Node()).elector = false);
       case "group" -> commit(new Change.GroupDeclared(has(w[1]), spec(w)));
       case "has" -> has(w[1]);
+      case "apart" -> {
+        apart.put(group(w[1]), group(w[2]));
+        apart.put(group(w[2]), group(w[1]));
+      }
       case "remove" ->
           commit(
               new Change.GroupDeclared(
@@ -340,7 +346,9 @@ final class GroupCluster {
             worker.failed == null ? null : now().since(worker.failed),
             List.copyOf(worker.checks.values()),
             List.of())
-        .withResources(worker.vip ? List.of("ip1") : List.of());
+        .withResources(worker.vip ? List.of("ip1") : List.of())
+        .withHoldsApart(
+            apart.containsKey(group) && agreed.group(apart.get(group)).isHeldBy(Cast.node(name)));
   }
 
   void propose(Change change) {

@@ -40,6 +40,7 @@ class GroupReportTest {
             r -> r.resting = true,
             r -> r.stray = true,
             r -> r.cleaning = true,
+            r -> r.holdsApart = true,
             r -> r.sinceFailure = SECOND,
             r -> r.failures = List.of(new FailureNote(1, 0, "pg")),
             r -> r.hasProblem(ServiceProblem.Impact.NOTICE),

@@ -28,6 +28,7 @@ public final class ReportBuilder {
   public boolean resting;
   public boolean stray;
   public boolean cleaning;
+  public boolean holdsApart;
   public @Nullable Duration sinceFailure;
   public List<ServiceReport> services =
       List.of(new ServiceReport(PG, ServiceState.STARTED, null, false, null));
@@ -80,6 +81,7 @@ public final class ReportBuilder {
         replica,
         resources,
         null,
-        Duration.ZERO);
+        Duration.ZERO,
+        holdsApart);
   }
 }

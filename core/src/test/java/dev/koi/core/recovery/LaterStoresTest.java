@@ -101,7 +101,8 @@ class LaterStoresTest {
             replica,
             List.of(),
             null,
-            Duration.ZERO);
+            Duration.ZERO,
+            false);
     return heard.report(Cast.node(node), new Report(1, List.of(group), Safeguards.NONE), NOW);
   }
 

@@ -170,7 +170,8 @@ public final class GroupDeclarer {
             List.of(),
             null,
             List.of(),
-            null);
+            null,
+            List.of());
     return begin(Purpose.PACKAGE_INIT, new TreeMap<>(Map.of(name, group)), new TreeSet<>(), now);
   }
 

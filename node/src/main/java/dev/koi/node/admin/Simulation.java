@@ -312,7 +312,9 @@ final class Simulation {
     }
     if (granted.why() instanceof ElectorReason.Granted g) {
       boolean byLoad =
-          g.because() == Preference.FEWEST_MASTERS || g.because() == Preference.LONGEST_UP;
+          g.because() == Preference.FEWEST_MASTERS
+              || g.because() == Preference.LONGEST_UP
+              || g.because() == Preference.APART;
       if (byLoad && holder != null && isBalanced(holder.node())) {
         warn(group, "The targets of %s depend on the order in which the groups become free.");
       }

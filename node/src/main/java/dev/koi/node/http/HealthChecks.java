@@ -9,6 +9,8 @@ import dev.koi.wire.api.LocalView;
 import dev.koi.wire.api.Request;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -20,12 +22,14 @@ final class HealthChecks {
   private static final Duration LIMIT = Duration.ofSeconds(1);
 
   private final DaemonClient daemon;
+  private final GroupName patroniGroup;
 
   /** A master stays one while its event loop stalls for less than its lease. */
   private final Duration roleLimit;
 
   HealthChecks(DaemonClient daemon, Configuration configuration) {
     this.daemon = daemon;
+    this.patroniGroup = configuration.api().patroniGroup();
     this.roleLimit =
         Stream.concat(
                 Stream.of(LIMIT, configuration.time().lease().soft()),
@@ -90,6 +94,22 @@ final class HealthChecks {
                   ? "The lag of this standby is not known."
                   : "The lag of this standby is " + lag + ".");
         });
+  }
+
+  CompletableFuture<HttpAnswer> patroni(
+      PatroniRoutes.Route route, Map<String, List<String>> query) {
+    return daemon
+        .read(Request.ofGroup(Command.LOCAL, patroniGroup.text(), null), roleLimit)
+        .thenApply(
+            answer -> {
+              LocalView local = answer.response().local();
+              if (local == null) {
+                return PatroniRoutes.answer(false, PatroniRoutes.Database.UNKNOWN);
+              }
+              boolean hearsLeader = local.leader() != null && local.seen() >= local.quorum();
+              var database = PatroniRoutes.Database.of(local.lease(), hearsLeader);
+              return PatroniRoutes.answer(PatroniRoutes.passes(route, query, database), database);
+            });
   }
 
   private CompletableFuture<HttpAnswer> ask(

@@ -80,8 +80,7 @@ final class HttpRouter {
       return refuse(403, Refusal.NOT_ALLOWED, foreign);
     }
     if (open != null) {
-      // HAProxy's default check is OPTIONS.
-      return isRead(call) || call.method().equals("OPTIONS") ? open.get() : wrongMethod("GET");
+      return isCheck(call) ? open.get() : wrongMethod("GET");
     }
     if (!call.tls() && !call.client().isLoopbackAddress()) {
       return refuse(
@@ -112,6 +111,20 @@ final class HttpRouter {
       return command(call, route, null);
     }
     return withRole(call, route.role(), token -> command(call, route, token.name()));
+  }
+
+  /** Answers on a port of {@code api.patroni_listen}, which has no other routes. */
+  CompletableFuture<HttpAnswer> answerAsPatroni(HttpCall call) {
+    String foreign = OriginPolicy.refusalOfPage(call);
+    if (foreign != null) {
+      return refuse(403, Refusal.NOT_ALLOWED, foreign);
+    }
+    PatroniRoutes.Route route = PatroniRoutes.route(call.path());
+    if (route == null) {
+      return refuse(
+          404, Refusal.MALFORMED, "On this port koi answers only Patroni's health routes.");
+    }
+    return isCheck(call) ? health.patroni(route, call.query()) : wrongMethod("GET");
   }
 
   private static CompletableFuture<HttpAnswer> whoami(TokenVerifier.Accepted token) {
@@ -222,6 +235,11 @@ final class HttpRouter {
     String group = request.group();
     return (group == null || group.equals(event.group()))
         && (node == null || node.equals(event.node()) || node.equals(event.about()));
+  }
+
+  /** HAProxy's default check is OPTIONS. */
+  private static boolean isCheck(HttpCall call) {
+    return isRead(call) || call.method().equals("OPTIONS");
   }
 
   private static boolean isRead(HttpCall call) {

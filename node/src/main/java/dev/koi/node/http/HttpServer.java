@@ -42,7 +42,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class HttpServer implements AutoCloseable {
 
-  private static final long RETRY_SECONDS = 5;
+  private static final long CERTIFICATE_SECONDS = 5;
+
+  /** Short, because a load balancer gets no answer from when another program frees the port. */
+  private static final long BIND_SECONDS = 1;
 
   static {
     System.setProperty("io.netty.noUnsafe", "true");
@@ -63,12 +66,24 @@ final class HttpServer implements AutoCloseable {
   private final EventFeed events;
   private final MetricsRoute metrics;
   private final Journal journal;
-  private final Map<Configuration.Endpoint, Channel> listeners = new HashMap<>();
+  private final Map<Listener, Channel> listeners = new HashMap<>();
 
   /** What was logged last about each listener and about TLS, so that a retry does not repeat it. */
   private final Map<String, String> logged = new HashMap<>();
 
   private @Nullable Site site;
+  private boolean retrying;
+
+  /** With {@code patroni}, it answers only Patroni's health routes. */
+  private record Listener(Configuration.Endpoint endpoint, boolean patroni) {
+    String key() {
+      return patroni ? "api.patroni_listen" : "api.listen";
+    }
+
+    String describe(Configuration.Endpoint bound) {
+      return bound.text() + (patroni ? " for Patroni's health routes" : "");
+    }
+  }
 
   private record Site(
       Configuration configuration,
@@ -89,7 +104,8 @@ final class HttpServer implements AutoCloseable {
     this.metrics = new MetricsRoute(daemon, measurements, scrapes, thread);
     this.journal = journal;
     var _ =
-        thread.scheduleWithFixedDelay(this::retry, RETRY_SECONDS, RETRY_SECONDS, TimeUnit.SECONDS);
+        thread.scheduleWithFixedDelay(
+            this::renewIdentity, CERTIFICATE_SECONDS, CERTIFICATE_SECONDS, TimeUnit.SECONDS);
   }
 
   /**
@@ -105,14 +121,13 @@ final class HttpServer implements AutoCloseable {
         });
   }
 
-  private void retry() {
+  private void renewIdentity() {
     Site current = site;
     if (current != null) {
       TlsIdentity tls = identity(current.configuration());
       if (!Objects.equals(tls, current.tls())) {
         serve(current.configuration(), current.names(), tls);
       }
-      listen(current.configuration());
     }
   }
 
@@ -161,20 +176,35 @@ final class HttpServer implements AutoCloseable {
   }
 
   private void listen(Configuration configuration) {
-    List<Configuration.Endpoint> wanted = configuration.api().listen();
-    for (Configuration.Endpoint endpoint : List.copyOf(listeners.keySet())) {
-      if (!wanted.contains(endpoint)) {
-        var _ = Objects.requireNonNull(listeners.remove(endpoint)).close();
-        log(endpoint.text(), Journal.Level.INFO, "HTTP no longer listens on " + endpoint.text());
+    List<Listener> wanted = new ArrayList<>();
+    configuration.api().listen().forEach(each -> wanted.add(new Listener(each, false)));
+    configuration.api().patroniListen().forEach(each -> wanted.add(new Listener(each, true)));
+    for (Listener listener : List.copyOf(listeners.keySet())) {
+      if (!wanted.contains(listener)) {
+        var _ = Objects.requireNonNull(listeners.remove(listener)).close();
+        log(
+            listener.endpoint().text(),
+            Journal.Level.INFO,
+            "HTTP no longer listens on " + listener.describe(listener.endpoint()));
       }
     }
-    wanted.stream()
-        .distinct()
-        .filter(endpoint -> !listeners.containsKey(endpoint))
-        .forEach(this::bind);
+    wanted.stream().distinct().filter(each -> !listeners.containsKey(each)).forEach(this::bind);
   }
 
-  private void bind(Configuration.Endpoint endpoint) {
+  private void listenLater() {
+    if (!retrying) {
+      retrying = true;
+      Runnable retry =
+          () -> {
+            retrying = false;
+            listen(Objects.requireNonNull(site).configuration());
+          };
+      var _ = thread.schedule(retry, BIND_SECONDS, TimeUnit.SECONDS);
+    }
+  }
+
+  private void bind(Listener listener) {
+    Configuration.Endpoint endpoint = listener.endpoint();
     var binding =
         new ServerBootstrap()
             .group(group)
@@ -184,31 +214,35 @@ final class HttpServer implements AutoCloseable {
                 new ChannelInitializer<SocketChannel>() {
                   @Override
                   protected void initChannel(SocketChannel channel) {
-                    accept(channel);
+                    accept(channel, listener.patroni());
                   }
                 })
             .bind(new InetSocketAddress(endpoint.host(), endpoint.port()));
-    listeners.put(endpoint, binding.channel());
+    listeners.put(listener, binding.channel());
     binding.addListener(
         result -> {
           if (result.isSuccess()) {
             int port = ((InetSocketAddress) binding.channel().localAddress()).getPort();
-            String bound = new Configuration.Endpoint(endpoint.host(), port).text();
+            String bound = listener.describe(new Configuration.Endpoint(endpoint.host(), port));
             log(endpoint.text(), Journal.Level.INFO, "HTTP listens on " + bound);
           } else {
-            listeners.remove(endpoint);
+            listeners.remove(listener);
+            listenLater();
             String cause = result.cause().getMessage();
             log(
                 endpoint.text(),
                 Journal.Level.ERROR,
-                "Cannot listen for HTTP on %s (api.listen): %s. Trying again every %d s"
+                "Cannot listen for HTTP on %s (%s): %s. Trying again every %d s"
                     .formatted(
-                        endpoint.text(), cause == null ? "unknown host" : cause, RETRY_SECONDS));
+                        endpoint.text(),
+                        listener.key(),
+                        cause == null ? "unknown host" : cause,
+                        BIND_SECONDS));
           }
         });
   }
 
-  private void accept(SocketChannel channel) {
+  private void accept(SocketChannel channel, boolean patroni) {
     InetAddress client = channel.remoteAddress().getAddress();
     ConnectionBudget.Admission admission = budget.admit(client);
     channel.closeFuture().addListener(_ -> budget.closed(client, admission));
@@ -224,7 +258,10 @@ final class HttpServer implements AutoCloseable {
     HttpConnection connection =
         new HttpConnection(
             channel,
-            call -> (site == null ? current : site).router().answer(call),
+            call -> {
+              HttpRouter router = (site == null ? current : site).router();
+              return patroni ? router.answerAsPatroni(call) : router.answer(call);
+            },
             limits,
             budget,
             admitted,

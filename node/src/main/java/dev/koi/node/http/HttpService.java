@@ -42,7 +42,7 @@ public final class HttpService implements AutoCloseable {
 
   /** Returns at once. */
   public void configure(Configuration configuration, NodeName name) {
-    if (starter == null && !configuration.api().listen().isEmpty()) {
+    if (starter == null && configuration.api().isOn()) {
       measurements.open();
       BackgroundThreads threads = new BackgroundThreads("koi-http-start");
       starter =

@@ -9,6 +9,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.replica.StandbyState;
 import dev.koi.core.replication.ReplicaReport;
+import dev.koi.core.replication.ReplicaSet;
 import dev.koi.core.runner.ScriptDigests;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.tenure.HolderConditions;
@@ -21,6 +22,7 @@ import dev.koi.node.port.Event;
 import dev.koi.wire.api.LeaseView;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -176,17 +178,40 @@ final class GroupReporter {
       served = lease.epoch();
       long margin = worker.holder().tenure().millisLeft(now);
       return new LeaseView(
-          group.text(), lease.epoch().number(), null, guarded, LeaseView.MASTER, margin);
+          group.text(),
+          lease.epoch().number(),
+          null,
+          guarded,
+          LeaseView.MASTER,
+          margin,
+          null,
+          part(now));
     }
     StandbyState read = replication.runner().standbyState(now);
+    String role = roleUnlessMaster(standing, now);
     return new LeaseView(
         group.text(),
         null,
         group + reason,
         guarded,
-        roleUnlessMaster(standing, now),
+        role,
         null,
-        read.kind() == StandbyState.Kind.FOLLOWING ? read.lag() : null);
+        read.kind() == StandbyState.Kind.FOLLOWING ? read.lag() : null,
+        role == null ? null : part(now));
+  }
+
+  /**
+   * See {@link LeaseView#replica}. A set outlasts its service, and a new service precedes its set.
+   */
+  private @Nullable String part(Moment now) {
+    GroupWorker.Orders orders = worker.orders();
+    if (orders == null || replication.runner().report(now) == null) {
+      return null;
+    }
+    ReplicaSet set = orders.state().replicas();
+    return set == null || !set.isOf(orders.state().epoch())
+        ? null
+        : set.partOf(self.id()).name().toLowerCase(Locale.ROOT);
   }
 
   /**

@@ -54,6 +54,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.SortedSet;
@@ -94,6 +95,7 @@ public final class GroupSupervisor {
   private final RenewalScheduler renewals = new RenewalScheduler();
   private final GroupReports reports = new GroupReports();
   private final Map<GroupName, StandbyState> standbys = new HashMap<>();
+  private final ApartGroups apart = new ApartGroups();
   private final ServiceClaims claims;
   private final DiskRegistrar registrar;
 
@@ -155,6 +157,7 @@ public final class GroupSupervisor {
     this.registrar = new DiskRegistrar(self, ports.scripts(), diary);
     this.running = self.began();
     this.polled = self.began();
+    apart.configure(self.configuration().groups());
     Handovers.Predecessor predecessor = ports.handovers().predecessor();
     if (predecessor != null) {
       this.assignments = assignments(predecessor.state().agreed().spec());
@@ -330,6 +333,7 @@ public final class GroupSupervisor {
 
   /** koi.conf was reloaded. */
   public void reconfigured(Moment now) {
+    apart.configure(self.configuration().groups());
     reassign(assignments.spec());
     workers.forEach(
         (group, worker) -> worker.reporter().settingsDigest(assignments.settingsDigest(group)));
@@ -783,6 +787,9 @@ public final class GroupSupervisor {
     worker.evaluate(hearsLeader && isSupported(worker.group()), electors, now);
     noteLoss(worker, before, now);
     renewals.update(worker);
+    for (GroupName other : apart.note(worker.group(), worker.lease() != null)) {
+      Optional.ofNullable(workers.get(other)).ifPresent(dirty::add);
+    }
     if (worker.isRetired() && GroupAssignments.isNamed(worker.group())) {
       remove(worker, now);
       return;
@@ -815,7 +822,8 @@ public final class GroupSupervisor {
     GroupReport report = isSupported(worker.group()) ? worker.reporter().report(now) : null;
     GroupDigests digests =
         hasGroups() ? worker.reporter().digests() : worker.reporter().digests().ofServicesOnly();
-    reports.update(worker, report == null ? null : report.with(digests));
+    boolean holdsApart = apart.holdsApartFrom(worker.group());
+    reports.update(worker, report == null ? null : report.with(digests).withHoldsApart(holdsApart));
   }
 
   public Moment nextWake(Moment atLatest) {

@@ -52,6 +52,11 @@ final class TestServer implements AutoCloseable {
   }
 
   TestServer(HttpLimits limits, String sections) {
+    this(limits, sections, false);
+  }
+
+  /** With {@code patroni}, its port is that of {@code api.patroni_listen}. */
+  TestServer(HttpLimits limits, String sections, boolean patroni) {
     CompletableFuture<Integer> bound = new CompletableFuture<>();
     server =
         new HttpServer(
@@ -63,13 +68,16 @@ final class TestServer implements AutoCloseable {
     Configuration c =
         Loader.parse("c", "cluster { password 0123456789abcdef electors a } " + sections)
             .configuration();
+    var loopback = List.of(new Configuration.Endpoint("127.0.0.1", 0));
     var api =
         new ApiConfig(
-            List.of(new Configuration.Endpoint("127.0.0.1", 0)),
+            patroni ? List.of() : loopback,
             null,
             null,
             null,
-            List.of("*.lan"));
+            List.of("*.lan"),
+            patroni ? loopback : List.of(),
+            c.api().patroniGroup());
     server.configure(
         new Configuration(
             c.node(), c.cluster(), c.service(), c.time(), null, c.groups(), api, c.notifications()),
@@ -79,7 +87,7 @@ final class TestServer implements AutoCloseable {
 
   private static int portIn(String line) {
     return line.startsWith("HTTP listens")
-        ? Integer.parseInt(line.substring(line.lastIndexOf(':') + 1))
+        ? Integer.parseInt(line.substring(line.lastIndexOf(':') + 1).split(" ", -1)[0])
         : -1;
   }
 

@@ -1,8 +1,10 @@
 package dev.koi.services.definition;
 
+import dev.koi.config.DefinedSettings;
 import dev.koi.config.info.Entries;
 import dev.koi.config.info.Entry;
 import dev.koi.config.info.InfoText;
+import dev.koi.config.info.Mistake;
 import dev.koi.config.info.Parsed;
 import dev.koi.config.info.Position;
 import dev.koi.core.agreed.FeatureLevel;
@@ -151,6 +153,14 @@ public final class Definition {
     if (hasKey(DefinitionTree.GROUP, "prefer_zone")) {
       used.add(new Feature("prefer_zone", FeatureLevel.ZONES));
     }
+    if (hasKey(DefinitionTree.GROUP, "apart_from")) {
+      used.add(new Feature("apart_from", FeatureLevel.APART_FROM));
+    }
+    for (String key : List.of("patroni_listen", "patroni_group")) {
+      if (apiSections().stream().anyMatch(api -> Entries.find(api.children(), key) != null)) {
+        used.add(new Feature(key, FeatureLevel.PATRONI_ROUTES));
+      }
+    }
     if (hasKey("time", "failover_after")) {
       used.add(new Feature("failover_after", FeatureLevel.SUSPENSION));
     }
@@ -204,6 +214,24 @@ public final class Definition {
         .filter(parameter -> written.contains(parameter.getKey()))
         .map(parameter -> new Feature(parameter.getKey(), parameter.getValue()))
         .toList();
+  }
+
+  /** The section {@code api} for all nodes, and those for single nodes. */
+  private List<Entry> apiSections() {
+    List<Entry> sections = new ArrayList<>(entries);
+    sections.addAll(Entries.inside(entries, DefinitionTree.NODE));
+    return Entries.all(sections, "api");
+  }
+
+  /** The keys that name a group which it lacks, or their own group. */
+  List<Mistake> wrongGroups() {
+    List<Entry> groups = Entries.all(entries, DefinitionTree.GROUP);
+    List<Mistake> mistakes = new ArrayList<>(DefinedSettings.wrongGroups(groups));
+    for (Entry api : apiSections()) {
+      mistakes.addAll(
+          DefinedSettings.wrongGroups(Stream.concat(groups.stream(), Stream.of(api)).toList()));
+    }
+    return mistakes.stream().distinct().toList();
   }
 
   private boolean hasKey(String section, String key) {

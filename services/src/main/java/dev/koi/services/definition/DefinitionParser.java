@@ -95,6 +95,7 @@ public final class DefinitionParser {
     Definition definition = Definition.of(entries);
     if (mistakes.isEmpty()) { // a service with a mistake may be incomplete
       mistakes.addAll(new PoolerLinks(definition).mistakes());
+      mistakes.addAll(definition.wrongGroups());
     }
     if (mistakes.isEmpty()) {
       mistakes.addAll(definition.dependencyLinks().mistakes());

@@ -18,6 +18,9 @@ import org.jspecify.annotations.Nullable;
  *     maintenance
  * @param lag of a standby of a replicated service: how far what its clients read is behind the
  *     master; null if that is not known
+ * @param replica with a role, what writes need of this node's replica: {@code master}; {@code
+ *     sync}, each waits for it; {@code quorum}, each waits for it or for others; {@code leaving}
+ *     the quorum; or {@code async}. Null if the group has no replicated service here
  */
 @Json
 public record LeaseView(
@@ -27,7 +30,8 @@ public record LeaseView(
     boolean guarded,
     @Nullable String role,
     @Nullable Long marginMillis,
-    @Nullable Long lag) {
+    @Nullable Long lag,
+    @Nullable String replica) {
 
   public static final String MASTER = "master";
   public static final String STANDBY = "standby";
@@ -38,7 +42,7 @@ public record LeaseView(
     this(group, promotedEpoch, reason, guarded, null, null);
   }
 
-  /** Without a lag. */
+  /** Without a replicated service. */
   public LeaseView(
       String group,
       @Nullable Long promotedEpoch,
@@ -46,7 +50,7 @@ public record LeaseView(
       boolean guarded,
       @Nullable String role,
       @Nullable Long marginMillis) {
-    this(group, promotedEpoch, reason, guarded, role, marginMillis, null);
+    this(group, promotedEpoch, reason, guarded, role, marginMillis, null, null);
   }
 
   public LeaseView {

@@ -298,7 +298,8 @@ final class Reader {
         p.hasReplica() ? ReplicationFields.report(p.getReplica()) : null,
         p.getResourcesList(),
         p.getExclusion().isEmpty() ? null : p.getExclusion(),
-        Fields.duration(p.getPrepareTimeoutNanos()));
+        Fields.duration(p.getPrepareTimeoutNanos()),
+        p.getHoldsApart());
   }
 
   private static Held held(Proto.Held p) {

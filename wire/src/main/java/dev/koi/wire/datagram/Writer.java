@@ -319,6 +319,7 @@ final class Writer {
             .setCleaning(group.cleaning())
             .addAllResources(group.resources())
             .setPrepareTimeoutNanos(group.prepareTimeout().toNanos())
+            .setHoldsApart(group.holdsApart())
             .setSettingsDigest(group.digests().settings())
             .setScriptsDigest(group.digests().scripts());
     if (group.exclusion() != null) {

@@ -228,7 +228,7 @@ final class MessageArbitraries {
             Arbitraries.of(NodeState.class),
             combine(EPOCHS, EPOCHS).as(List::of),
             held.injectNull(0.3),
-            EITHER.list().ofSize(4),
+            EITHER.list().ofSize(5),
             DURATIONS.injectNull(0.3),
             services.list().ofMaxSize(3),
             combine(ANY_LONG, ANY_LONG, TEXTS).as(FailureNote::new).list().ofMaxSize(3))
@@ -250,7 +250,8 @@ final class MessageArbitraries {
                     all.stream()
                         .map(MessageArbitraries::problemOf)
                         .sorted(Comparator.comparing(ServiceProblem::impact).reversed())
-                        .toList()));
+                        .toList())
+                    .withHoldsApart(flags.get(3)));
   }
 
   /** Derived from a service, since {@code combine} takes no ninth argument. */
