@@ -185,7 +185,7 @@ def application_root() -> Path:
     with building("trixie-application") as root:
         if root:
             run("cp", "-a", pooler_root(13), root)
-            install_stopped(root, "miniflux dbconfig-no-thanks")
+            install_stopped(root, "miniflux dbconfig-no-thanks curl")
     return CACHE / "trixie-application"
 
 

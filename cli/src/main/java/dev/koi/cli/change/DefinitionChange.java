@@ -138,7 +138,8 @@ public final class DefinitionChange {
     return code;
   }
 
-  private Definition withDatabaseState(Definition wanted, DefinitionLog log, boolean exported) {
+  private Definition withDatabaseState(Definition wanted, DefinitionLog log, boolean exported)
+      throws Refused {
     if (!DatabaseState.concerns(wanted)) {
       return DatabaseState.completed(wanted);
     }
@@ -153,11 +154,11 @@ public final class DefinitionChange {
   }
 
   /** The current definition; null if it is damaged, since an apply must be able to replace it. */
-  private @Nullable Definition readable(DefinitionLog log) {
+  private @Nullable Definition readable(DefinitionLog log) throws Refused {
     try {
-      return client.open(log.currentRevision());
-    } catch (Refused e) {
-      report.warn(e.text() + "; an owner whose password this file lacks gets a new one");
+      return client.cipher().open(client.bundle(log.currentRevision()));
+    } catch (IOException e) {
+      report.warn(e.getMessage() + "; an owner whose password this file lacks gets a new one");
       return null;
     }
   }

@@ -555,6 +555,10 @@ public final class Elector {
       }
       return;
     }
+    if (placement.isBetterApart(name, holder) && !isContested(name, holder.id())) {
+      relocate(name, group, holder.id(), new Relocation.Apart());
+      return;
+    }
     GroupSpec spec = at.agreed().spec().group(name);
     Duration delay = spec == null ? null : spec.failback();
     if (holder.lateSince() != null) {

@@ -198,6 +198,24 @@ final class Placement {
     return false;
   }
 
+  /**
+   * Whether a group that waits for another one should leave that one's node before it starts. At a
+   * cold start it is granted first, and the other one goes wherever its data is.
+   */
+  boolean isBetterApart(GroupName group, Peer holder) {
+    GroupReport report = holder.group(group);
+    if (report == null
+        || !report.holdsApart()
+        || report.replica() != null
+        || !report.awaitsFirstStart()) {
+      return false;
+    }
+    Choice next = choose(group, null);
+    return next != null
+        && !holdsApart(group, next.runner())
+        && candidates.fitness(next.runner(), group) instanceof Fitness.Fit;
+  }
+
   /** Whether a ranking check of a candidate has no result yet. */
   boolean awaitsChecks(GroupName group) {
     return at.heard().reporting(group).stream()

@@ -242,4 +242,13 @@ public record GroupReport(
   public boolean hasWaitingService() {
     return has(ProblemKind.SERVICE_WAITING) || has(ProblemKind.SERVICE_AWAITS_RESTORE);
   }
+
+  /** Whether such a service is not promoted, so that it does not run. */
+  public boolean awaitsFirstStart() {
+    return problems.stream()
+        .filter(each -> each.is(ProblemKind.SERVICE_WAITING) || each.is(ProblemKind.SERVICE_AWAITS_RESTORE))
+        .map(each -> each.finding().subjects().service())
+        .anyMatch(
+            name -> services.stream().anyMatch(s -> s.name().equals(name) && s.state() == ServiceState.STARTED));
+  }
 }

@@ -124,6 +124,9 @@ public sealed interface ElectorReason extends Reason {
     /** Writes wait for standbys to which the holder has no path. */
     record CutOff() implements Relocation {}
 
+    /** Its service has not started yet, and the holder has got a group that it keeps apart from. */
+    record Apart() implements Relocation {}
+
     /** The holder is no longer among its runners. */
     record NotARunner() implements Relocation {}
 

@@ -259,6 +259,7 @@ public final class English {
       case Relocation.CutOff _ -> "writes wait for standbys that it cannot reach";
       case Relocation.Replicated _ -> "the group has a replicated service now, so positions are compared";
       case Relocation.NotARunner _ -> "the node is no longer listed in the group's runners";
+      case Relocation.Apart _ -> "its service has not started yet, and apart_from prefers another node";
       case Relocation.Drained _ -> "the node is drained";
       case Relocation.Failback f ->
           "failback to preferred node " + name(f.to()) + ", which has been ready for " + millis(f.delay());

@@ -106,8 +106,9 @@ final class ManualHolds {
     }
     // This node may be the one with the data. Its health check stops the roll-out.
     boolean indispensable = hold.node() == null && turn.isStrict();
-    return switch (GroupHealth.of(turn.at, hold.group(), node.peer()).state()) {
-      case WORKING -> true;
+    GroupHealth now = GroupHealth.of(turn.at, hold.group(), node.peer());
+    return switch (now.state()) {
+      case WORKING -> !now.equals(GroupHealth.WAITING) || !hasWaited(hold);
       case UNHEALTHY -> indispensable || !hasWaited(hold);
       case FAILED -> indispensable;
       // Without a master a replica counts as healthy before it is ready to be promoted.

@@ -111,17 +111,29 @@ final class DependencyRules {
     }
     Moment doubted = Objects.requireNonNullElse(service.dependence().doubted(), turn.now);
     Moment judged = doubted.plus(NEWS_DELAY);
-    if (obstacle(service) == null && wasDisturbed(turn, service, doubted)) {
-      return startedAgain(turn, service, end);
-    }
-    if (obstacle(service) == null && !turn.now.isBefore(judged)) {
-      return null;
+    if (obstacle(service) == null) {
+      boolean excused = wasDisturbed(turn, service, doubted);
+      judged = excused ? recoveredAt(service) : judged;
+      if (!turn.now.isBefore(judged)) {
+        return excused ? startedAgain(turn, service, end) : null;
+      }
     }
     ServiceRun.Health health = service.health();
     Moment due = obstacle(service) == null ? judged : StatusRule.nextCheck(turn, service);
     return service
         .with(service.dependence().doubtedAt(doubted))
         .with(new ServiceRun.Health(health.answer(), due, Math.max(1, health.failures()), 0));
+  }
+
+  /**
+   * The check of a unit or a program says that it has ended. Others may pass once it reconnects.
+   */
+  private static Moment recoveredAt(ServiceRun service) {
+    Moment back = Objects.requireNonNull(service.dependence().known()).since();
+    ServiceType type = service.spec().options().type();
+    return type instanceof ServiceType.Systemd || type instanceof ServiceType.Run
+        ? back
+        : back.plus(NEWS_DELAY);
   }
 
   /** Elsewhere a failing status is about the machine, and not about the program. */

@@ -14,6 +14,12 @@ public final class ConnectionString {
 
   private ConnectionString() {}
 
+  /** Whether the driver picks the master from a list. */
+  public static boolean takesSeveralHosts(DatabaseLogin.Server server, DatabaseDriver driver) {
+    return server != DatabaseLogin.Server.MARIADB
+        && (driver == DatabaseDriver.LIBPQ || driver == DatabaseDriver.JDBC);
+  }
+
   /** Why the driver cannot use this login; empty if it can. */
   public static Optional<String> objection(DatabaseLogin login) {
     DatabaseDriver driver = login.driver();
@@ -28,8 +34,7 @@ public final class ConnectionString {
       return Optional.of(
           driver.word() + " is no driver for " + (mariadb ? "MariaDB" : "PostgreSQL"));
     }
-    boolean findsMaster = !mariadb && driver != DatabaseDriver.PQ && driver != DatabaseDriver.PLAIN;
-    if (login.address() == null && !findsMaster) {
+    if (login.address() == null && !takesSeveralHosts(login.server(), driver)) {
       return Optional.of(
           "the driver %s needs one address; give the group %s a virtual IP or a DNS name"
               .formatted(driver.word(), login.place().group()));
@@ -53,20 +58,23 @@ public final class ConnectionString {
    */
   public static String of(DatabaseLogin login, List<String> nodes, @Nullable String authority) {
     String hosts =
-        (login.address() == null ? nodes : List.of(login.address()))
+        (login.address() == null ? nodes : List.of(login.address().split(",", -1)))
             .stream()
                 .map(host -> host.contains(":") ? "[" + host.replace("%", "%25") + "]" : host)
                 .map(host -> host + ":" + login.port())
                 .collect(Collectors.joining(","));
     boolean mariadb = login.server() == DatabaseLogin.Server.MARIADB;
     if (mariadb && login.driver() != DatabaseDriver.PLAIN) {
+      // Version 2 of the driver, which Debian has, knows only useSsl.
       return "jdbc:mariadb://%s/%s?user=%s&password=%s&connectTimeout=3000&socketTimeout=30000%s"
           .formatted(
               hosts,
               login.database(),
               login.user(),
               login.password(),
-              authority == null ? "" : "&sslMode=verify-full&serverSslCert=" + authority);
+              authority == null
+                  ? ""
+                  : "&sslMode=verify-full&useSsl=true&serverSslCert=" + authority);
     }
     String place = hosts + "/" + encoded(login.database());
     String user = encoded(login.user());
@@ -111,7 +119,8 @@ public final class ConnectionString {
     return String.join("&", options);
   }
 
-  private static String encoded(String text) {
+  /** As it stands in a URL. */
+  public static String encoded(String text) {
     StringBuilder result = new StringBuilder();
     for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
       if (each > 0 && (Character.isLetterOrDigit(each) || "-._~".indexOf(each) >= 0)) {

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
  * How an application logs in as the owner of a declared database.
  *
  * @param place the database or its pooler
- * @param address a virtual IP or a DNS name; null if clients list the nodes of that service
+ * @param address virtual IPs or DNS names, separated by commas; null if clients list the nodes of
+ *     that service
  */
 public record DatabaseLogin(
     ServicePlace place,

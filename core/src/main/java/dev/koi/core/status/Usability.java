@@ -32,11 +32,12 @@ public final class Usability {
     if (holder == null) {
       return Cause.NO_MASTER;
     }
-    if (at.agreed().maintenance(group)) {
-      return null; // no status runs, and its master may serve for as long as that lasts
-    }
     Peer master = at.heard().peer(holder.incarnation());
     GroupReport report = master == null ? null : master.group(group);
+    if (at.agreed().maintenance(group)) {
+      // No status runs, so the last one stands. The master may serve on without its daemon.
+      return report == null || !report.resting() ? null : obstacle(report, wanted);
+    }
     Held held = report == null ? null : report.held();
     if (master == null
         || report == null

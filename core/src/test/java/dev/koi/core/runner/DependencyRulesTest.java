@@ -91,6 +91,23 @@ class DependencyRulesTest {
   }
 
   @Test
+  void aCheckOfItsOwnGetsTimeToReconnect() {
+    var agent = new ServiceType.Ocf("heartbeat", "shop", Map.of());
+    stage.goal = new Goal.Up();
+    feed(new RunnerInput.Found(List.of(spec("shop", 60, agent, NEEDS, ServiceRole.MASTER))));
+    database(null);
+    go(MASTER);
+    database(Cause.NO_MASTER);
+    checkFails = true;
+    pass(60);
+    database(null);
+    pass(2);
+    checkFails = false;
+    pass(60);
+    assertThat(calls).containsExactly("start shop");
+  }
+
+  @Test
   void ifItEndsMeanwhileItStartsAgainAfterwards() {
     for (ServiceRole role : List.of(ServiceRole.MASTER, ServiceRole.ANY)) {
       var test = new DependencyRulesTest();

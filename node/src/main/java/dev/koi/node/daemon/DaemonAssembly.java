@@ -446,7 +446,8 @@ final class DaemonAssembly {
             cluster, ports, updates, runner::look, authority::storedVersion, calls, jobs));
     components.register(
         new UsableHandler(cluster, members, authority::state, authority::addressesOf));
-    components.register(new DependencyMonitor(cluster, ports, updates, calls, jobs, diary));
+    components.register(
+        new DependencyMonitor(cluster, members, ports, updates, calls, jobs, diary));
     components.register(handover);
     components.register(new TakeoverResult(self, ports.handovers(), state, runner, diary));
     if (examiner != null) {

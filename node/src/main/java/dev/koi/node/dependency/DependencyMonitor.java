@@ -4,6 +4,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.runner.ServiceSpec;
 import dev.koi.core.service.Dependencies;
+import dev.koi.core.service.ServicePlace;
 import dev.koi.core.time.Moment;
 import dev.koi.node.base.Component;
 import dev.koi.node.base.Jobs;
@@ -12,14 +13,17 @@ import dev.koi.node.base.PeerRequest;
 import dev.koi.node.events.Diary;
 import dev.koi.node.port.Certificates;
 import dev.koi.node.port.Ports;
+import dev.koi.node.runner.ClusterMembers;
 import dev.koi.node.runner.ServiceUpdates;
 import dev.koi.node.status.ClusterView;
 import dev.koi.wire.api.Command;
 import dev.koi.wire.api.UsableAnswer;
 import dev.koi.wire.api.UsableQuestion;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -47,6 +51,7 @@ public final class DependencyMonitor implements Component {
   }
 
   private final ClusterView cluster;
+  private final ClusterMembers members;
   private final ServiceUpdates runner;
   private final @Nullable Certificates certificates;
   private final PeerCalls calls;
@@ -60,6 +65,7 @@ public final class DependencyMonitor implements Component {
 
   public DependencyMonitor(
       ClusterView cluster,
+      ClusterMembers members,
       Ports ports,
       ServiceUpdates runner,
       PeerCalls calls,
@@ -67,6 +73,7 @@ public final class DependencyMonitor implements Component {
       Diary diary) {
     this.cluster = cluster;
     this.certificates = ports.files().certificates();
+    this.members = members;
     this.runner = runner;
     this.calls = calls;
     this.jobs = jobs;
@@ -141,10 +148,33 @@ public final class DependencyMonitor implements Component {
             });
   }
 
+  /** The leader may give its own name, since only the other nodes know its address. */
+  private UsableAnswer withAddresses(Inquiry inquiry, UsableAnswer answer, Moment now) {
+    String server = inquiry.watch.question().server();
+    if (server == null) {
+      return answer;
+    }
+    Map<String, String> known = new HashMap<>();
+    members
+        .addresses(ServicePlace.parse(server).group(), now)
+        .forEach(
+            (node, all) -> all.stream().limit(1).forEach(each -> known.put(node.text(), each)));
+    List<String> nodes =
+        answer.nodes().stream().map(each -> known.getOrDefault(each, each)).toList();
+    return new UsableAnswer(
+        answer.unusable(), answer.cause(), answer.epochs(), nodes, answer.authority());
+  }
+
   private void take(Inquiry inquiry, @Nullable UsableAnswer answer, Moment now) {
     inquiry.open = false;
     inquiry.answered = now;
-    inquiry.watch.answered(answer, file, now);
+    boolean verified = !inquiry.watch.lacksAuthority();
+    inquiry.watch.answered(answer == null ? null : withAddresses(inquiry, answer, now), file, now);
+    if (verified && inquiry.watch.lacksAuthority()) {
+      diary.warn(
+          "A service that starts now does not verify %s, since not all its servers have a certificate of koi"
+              .formatted(inquiry.watch.question().server()));
+    }
     due = null;
   }
 }

@@ -41,6 +41,15 @@ final class DependencyWatch {
     return state;
   }
 
+  /** Whether its connection string should verify the server, and cannot. */
+  boolean lacksAuthority() {
+    DatabaseLogin login = needs.login();
+    return url != null
+        && authorityFile == null
+        && login != null
+        && login.tls() == DatabaseLogin.Tls.ISSUED;
+  }
+
   UsableQuestion question() {
     DatabaseLogin login = needs.login();
     return new UsableQuestion(

@@ -80,6 +80,7 @@ class DependencyWatchTest {
     watch.answered(usable(1, null), null, at(120));
     assertThat(cause()).isNull();
     assertThat(watch.variables().get("DATABASE_URL")).doesNotContain("sslmode");
+    assertThat(watch.lacksAuthority()).isTrue();
   }
 
   @Test

@@ -48,7 +48,11 @@ public final class DatabaseState {
     return carriedOver(
         wanted,
         current,
-        each -> exported || each.key(DeclaredDatabases.GENERATED_PASSWORD).isPresent());
+        each ->
+            exported
+                || each.anywhere(DeclaredDatabases.GENERATED_PASSWORD, AWAITS)
+                    .findAny()
+                    .isPresent());
   }
 
   /** The same for an earlier revision of this cluster, whose databases are still on its nodes. */

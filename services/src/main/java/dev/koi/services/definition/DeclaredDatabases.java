@@ -27,10 +27,16 @@ public final class DeclaredDatabases {
   private static final int TOKEN_DIGITS = 4;
 
   private final List<DefinedService> services;
+  private final List<NodeName> nodes;
 
   /** Of a definition with the links of its poolers and its defaults written out. */
   DeclaredDatabases(Definition effective) {
     this.services = DefinedService.allOf(effective);
+    this.nodes =
+        effective.namedNodes().keySet().stream()
+            .filter(NodeName::isLegal)
+            .map(NodeName::new)
+            .toList();
   }
 
   public static DeclaredDatabases of(Definition definition) {
@@ -53,6 +59,11 @@ public final class DeclaredDatabases {
    */
   public DatabaseLogin login(@Nullable String name, @Nullable DatabaseDriver driver) {
     return login(name == null ? only() : named(name), driver, null, true);
+  }
+
+  /** The nodes that have values of their own. */
+  List<NodeName> nodes() {
+    return nodes;
   }
 
   private DefinedService only() {
@@ -113,13 +124,23 @@ public final class DeclaredDatabases {
             ? Server.PGBOUNCER
             : server.isOf("mariadb") ? Server.MARIADB : Server.POSTGRESQL;
     DatabaseDriver chosen = driver == null ? kind.usualDriver() : driver;
-    boolean takesOneHost = chosen == DatabaseDriver.PQ || chosen == DatabaseDriver.PLAIN;
+    boolean takesOneHost = !ConnectionString.takesSeveralHosts(kind, chosen);
+    // At a distant site the server has another address, and the master may be at either site.
+    List<String> addresses =
+        Stream.concat(
+                address(server, node).stream(),
+                Stream.concat(
+                    address(server, null).stream(),
+                    nodes.stream().flatMap(each -> address(server, each).stream())))
+            .distinct()
+            .limit(takesOneHost ? 1 : Long.MAX_VALUE)
+            .toList();
+    String local = kind == Server.PGBOUNCER && takesOneHost && onNode ? "127.0.0.1" : null;
     DatabaseLogin login =
         new DatabaseLogin(
             ServicePlace.parse(server.place()),
             kind,
-            address(server, node)
-                .orElse(kind == Server.PGBOUNCER && takesOneHost && onNode ? "127.0.0.1" : null),
+            addresses.isEmpty() ? local : String.join(",", addresses),
             port(server, kind),
             tls(server),
             database.value(DATABASE).orElseThrow(),

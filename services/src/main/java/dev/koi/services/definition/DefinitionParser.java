@@ -50,6 +50,7 @@ public final class DefinitionParser {
               exposed,
               files(definition.entries()).flatMap(FileEntries::ignoredCopy),
               MissingUnits.in(definition),
+              definition.dependencyLinks().warnings().stream(),
               new DatabaseAccess(definition).warnings())
           .flatMap(each -> each)
           .distinct()

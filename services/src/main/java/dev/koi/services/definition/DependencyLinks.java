@@ -5,6 +5,7 @@ import dev.koi.config.info.Entry;
 import dev.koi.config.info.Mistake;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.service.ConnectionString;
 import dev.koi.core.service.DatabaseDriver;
 import dev.koi.core.service.DatabaseLogin;
 import dev.koi.core.service.Dependency;
@@ -37,6 +38,7 @@ final class DependencyLinks {
   private final Map<String, List<Entry>> keys = new LinkedHashMap<>();
   private final List<Wait> waits = new ArrayList<>();
   private final List<Mistake> mistakes = new ArrayList<>();
+  private final List<String> warnings = new ArrayList<>();
 
   /** Of a definition with the links of its poolers and its defaults written out. */
   DependencyLinks(Definition definition) {
@@ -51,6 +53,10 @@ final class DependencyLinks {
 
   List<Mistake> mistakes() {
     return mistakes;
+  }
+
+  List<String> warnings() {
+    return warnings;
   }
 
   Definition writeOut() {
@@ -146,11 +152,15 @@ final class DependencyLinks {
     DatabaseLogin usual = databases.login(server, driver, null, onNode);
     add(service, Entries.value(USES, server.place()));
     add(service, section(usual));
-    // At a distant site the database has another address.
-    for (String node : definition.namedNodes().keySet()) {
-      DatabaseLogin there = databases.login(server, driver, new NodeName(node), onNode);
+    for (NodeName node : databases.nodes()) {
+      DatabaseLogin there = databases.login(server, driver, node, onNode);
       if (!there.equals(usual)) {
-        add(service, Entries.section(DefinitionTree.NODE, node, List.of(section(there))));
+        add(service, Entries.section(DefinitionTree.NODE, node.text(), List.of(section(there))));
+        if (!ConnectionString.takesSeveralHosts(there.server(), there.driver())) {
+          warnings.add(
+              "the driver %s takes one address, so %s reaches its database only while both run at one site"
+                  .formatted(there.driver().word(), Entries.text(service.entry())));
+        }
       }
     }
   }

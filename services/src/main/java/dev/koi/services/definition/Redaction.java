@@ -2,6 +2,8 @@ package dev.koi.services.definition;
 
 import dev.koi.config.info.Entries;
 import dev.koi.config.info.Entry;
+import dev.koi.core.service.ConnectionString;
+import dev.koi.core.service.DatabaseLogin;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
 import dev.koi.services.SecretFiles;
@@ -65,6 +67,11 @@ public record Redaction(List<String> values) implements UnaryOperator<String> {
     options.settings().forEach((name, value) -> keys.add(Entries.value(name, value)));
     if (options.type() instanceof ServiceType.Ocf agent) {
       agent.params().forEach((name, value) -> keys.add(Entries.value(name, value)));
+    }
+    DatabaseLogin login = options.dependencies().login();
+    if (login != null) {
+      keys.add(Entries.value("password", login.password()));
+      keys.add(Entries.value("password", ConnectionString.encoded(login.password())));
     }
     return ofEntries(Secrets.inService(keys));
   }

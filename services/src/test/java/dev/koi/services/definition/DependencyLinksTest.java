@@ -11,6 +11,7 @@ import dev.koi.core.service.DatabaseDriver;
 import dev.koi.core.service.DatabaseLogin;
 import dev.koi.core.service.Dependencies;
 import dev.koi.core.service.Dependency;
+import dev.koi.core.service.ServiceOptions;
 import dev.koi.services.ServiceConf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -76,6 +77,10 @@ class DependencyLinksTest {
     // A secret value would be hidden in what the database's status prints.
     assertThat(service(definition, "postgresql", "a").hasSecrets()).isFalse();
     assertThat(password(definition)).matches("[0-9a-f]{48}");
+    ServiceOptions options =
+        ServiceConf.parse("", Entries.write(service(definition, "shop", "a").keys())).options();
+    assertThat(Redaction.of(options).apply("failed: " + password(definition)))
+        .doesNotContain(password(definition));
     assertThat(needs.toString()).doesNotContain(password(definition));
     assertThat(new DefinitionCipher(new byte[32]).hide(definition).text())
         .doesNotContain(password(definition));
@@ -99,11 +104,15 @@ class DependencyLinksTest {
   }
 
   @Test
-  void aDistantNodeUsesTheAddressOfItsSite() {
+  void eachNodeTriesTheAddressOfItsOwnSiteFirst() {
     Definition definition =
         parse(SHOP.replace("192.0.2.10/24", "192.0.2.10/24  node d { address 198.51.100.10/24 }"));
-    assertThat(needs(definition, "a").login()).extracting("address").isEqualTo("192.0.2.10");
-    assertThat(needs(definition, "d").login()).extracting("address").isEqualTo("198.51.100.10");
+    assertThat(needs(definition, "a").login())
+        .extracting("address")
+        .isEqualTo("192.0.2.10,198.51.100.10");
+    assertThat(needs(definition, "d").login())
+        .extracting("address")
+        .isEqualTo("198.51.100.10,192.0.2.10");
   }
 
   @ParameterizedTest
@@ -181,6 +190,13 @@ class DependencyLinksTest {
   }
 
   @Test
+  void theChoiceToBeginEmptyDoesNotReachAnotherCluster() {
+    String own = SHOP.replace("database shop", "database shop  secret secrets/owner { text mine }");
+    Definition begun = DatabaseState.begun(applied(own, Definition.EMPTY), null);
+    assertThat(DatabaseState.awaitingRestore(applied(begun.text(), Definition.EMPTY))).hasSize(1);
+  }
+
+  @Test
   void aFileWithoutTheNewKeysIsNotChanged() {
     Definition plain = parse(DATABASE.replace("  database shop", ""));
     assertThat(DatabaseState.concerns(plain)).isFalse();
@@ -209,7 +225,7 @@ class DependencyLinksTest {
     assertThat(url(mariadb, null, "mariadb", "ca.crt"))
         .isEqualTo(
             "jdbc:mariadb://192.0.2.10:3307/shop?user=shop&password=none&connectTimeout=3000"
-                + "&socketTimeout=30000&sslMode=verify-full&serverSslCert=ca.crt");
+                + "&socketTimeout=30000&sslMode=verify-full&useSsl=true&serverSslCert=ca.crt");
     assertThat(url(mariadb, "db", "plain", null))
         .isEqualTo("mysql://shop:none@192.0.2.10:3307/shop");
     assertThatThrownBy(() -> url(mariadb.lines().findFirst().orElseThrow(), null, "jdbc", null))

@@ -140,7 +140,7 @@ public final class OwnerAccount implements OwnerCatalog {
                 "GRANT SHOW VIEW ON %s.* TO %s"
                     .formatted(Sql.name(OwnerAccounts.MARK), identified));
         case SET_PASSWORD -> setHash(session, "ALTER USER " + identified);
-        case CREATE_DATABASE -> createDatabase(session);
+        case CREATE_DATABASE -> createDatabase(session, password);
         case RECORD_DATABASE -> commit(session, "CREATE ROLE IF NOT EXISTS " + record());
       }
     }
@@ -171,10 +171,10 @@ public final class OwnerAccount implements OwnerCatalog {
   }
 
   /** The rights come first, because koi grants none once the database exists. */
-  private void createDatabase(Connection session) {
+  private void createDatabase(Connection session, String password) {
     String pattern = Sql.name(OwnerAccounts.pattern(declared.name()));
     session.run("SET SESSION sql_mode = 'NO_AUTO_CREATE_USER'");
-    for (Account account : accounts(session).meant()) {
+    for (Account account : accounts(session).withPassword(password)) {
       commit(
           session,
           "GRANT ALL ON %s.* TO %s@%s".formatted(pattern, owner(), Sql.text(account.host())));

@@ -98,7 +98,9 @@ public record Repository(Instance db) {
    * not archived, because a restore to the latest state would take that for the newest history.
    */
   public boolean awaitsRestore() {
-    if (new DeclaredDatabase(db.call()).hasBegun() || !new DataDirectory(db).isEmpty()) {
+    DeclaredDatabase declared = new DeclaredDatabase(db.call());
+    boolean concerned = declared.isDeclared() || declared.mustAwaitRestore();
+    if (!concerned || declared.hasBegun() || !new DataDirectory(db).isEmpty()) {
       return false;
     }
     try (Connection session = new Server(db).connect()) {

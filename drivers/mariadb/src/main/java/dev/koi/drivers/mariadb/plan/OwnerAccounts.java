@@ -62,14 +62,17 @@ public record OwnerAccounts(List<Account> accounts, boolean hasAnonymous) {
     return all.contains(Password.UNKNOWN) ? Password.UNKNOWN : Password.DIFFERENT;
   }
 
+  /** An account of the same name with another password is somebody else's. */
+  public List<Account> withPassword(String password) {
+    return meant().stream().filter(one -> one.compare(password) != Password.DIFFERENT).toList();
+  }
+
   /** Why no client can log in with this password. */
   public Optional<String> failure(String password) {
     if (password(password) == Password.DIFFERENT) {
       return Optional.of("the password is wrong");
     }
-    return meant().stream()
-            .filter(one -> one.compare(password) != Password.DIFFERENT)
-            .allMatch(Account::isBlocked)
+    return withPassword(password).stream().allMatch(Account::isBlocked)
         ? Optional.of("the account is locked, or its password has expired")
         : Optional.empty();
   }
