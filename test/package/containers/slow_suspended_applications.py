@@ -10,7 +10,6 @@ from harness.engine_site import REGISTRY, write
 ALONE = True
 
 WRITER = """#!/bin/bash
-echo "$HOSTNAME $INVOCATION_ID" >/run/writer
 read -r run </run/writer
 for ((i = 0; ; i++)); do
   echo "$run" >>/mnt/log/writes
@@ -24,6 +23,7 @@ UNITS = {
     "writer.service": f"""[Unit]
 Wants=job.timer
 [Service]
+ExecStartPre=/bin/sh -c 'echo "%H $INVOCATION_ID" >/run/writer'
 ExecStart=/bin/bash /usr/local/bin/writer
 ExecStopPost={WRITE_ONCE}
 Restart=always
@@ -37,7 +37,13 @@ OnActiveSec=1s
 OnUnitActiveSec=1s
 AccuracySec=10ms
 """,
-    "job.service": f"[Unit]\nStartLimitIntervalSec=0\n[Service]\nType=oneshot\nExecStart={WRITE_ONCE}\n",
+    "job.service": f"""[Unit]
+After=writer.service
+StartLimitIntervalSec=0
+[Service]
+Type=oneshot
+ExecStart={WRITE_ONCE}
+""",
     "session.service": "[Service]\nExecStart=/bin/sleep 1d\nPAMName=login\n",
 }
 SLICE = "system-koi_writer.service.slice"
