@@ -1,4 +1,4 @@
-/* A suspended master (S1 to S5, S8, S9): one holder with its daemon, two guards and their children, and a leader.
+/* A suspended master (S1 to S5, S8, S9): a holder with its daemon, two guards and their children, a leader.
  * lease.pml checks the electors, so one leader stands for them. Any step may wait as long as it likes. */
 #define LSOFT 1
 #define LEND 2

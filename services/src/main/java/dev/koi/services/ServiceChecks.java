@@ -9,7 +9,6 @@ import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServiceType;
 import dev.koi.core.service.VipAddress;
 import dev.koi.core.service.VipRoute;
-import dev.koi.services.units.Systemctl;
 import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
@@ -134,11 +133,9 @@ public final class ServiceChecks {
     return CommandOutput.of(command, Map.of()).errors().lines().toList();
   }
 
-  /** Why a suspension could not freeze the unit, if systemd knows a reason (SAFETY S8). */
+  /** Why a suspension could not freeze the unit, by what systemd says of it (SAFETY S8). */
   public List<String> suspensionObstacles(ServiceOptions options) throws IOException {
-    if (guard == null
-        || !(options.type() instanceof ServiceType.Systemd(String unit))
-        || !Systemctl.isAvailable()) {
+    if (guard == null || !(options.type() instanceof ServiceType.Systemd(String unit))) {
       return List.of();
     }
     CommandOutput answer =

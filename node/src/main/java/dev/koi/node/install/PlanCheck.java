@@ -27,6 +27,7 @@ import dev.koi.services.template.ServicePaths;
 import dev.koi.services.template.ServicePlanner;
 import dev.koi.services.template.Template;
 import dev.koi.services.template.TemplateException;
+import dev.koi.services.units.Systemctl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +113,7 @@ final class PlanCheck {
         machine.availability(wanted.conf()).stream().map(Mistake::text).toList());
     if (plan.target.mode() == Target.Mode.ROLL_OUT) {
       TemplateException.throwIfAny(machine.restartPolicies(wanted.conf().options()));
-      if (wanted.conf().options().mayBeFrozen()) {
+      if (wanted.conf().options().mayBeFrozen() && Systemctl.isAvailable()) {
         TemplateException.throwIfAny(
             machine.suspensionObstacles(wanted.conf().options()).stream()
                 .map(cause -> "suspend: koi cannot freeze the unit, because " + cause)

@@ -116,7 +116,7 @@ final class StallNotes {
     String advice =
         everywhere + "`profile relaxed` in the group outlasts stalls, and fails over later";
     boolean helps = outlook.lackingTheKey().contains(name);
-    if (helps && machine.suspensionObstacles(options).isEmpty()) {
+    if (helps && (!Systemctl.isAvailable() || machine.suspensionObstacles(options).isEmpty())) {
       note(
           ("a stall of %d ms stops %s and all of group %s. With `suspend true` it is frozen and"
                   + " resumes instead, but a replaced master is then killed without its stop. %s")
