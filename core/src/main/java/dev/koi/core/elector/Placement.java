@@ -213,6 +213,7 @@ final class Placement {
     Choice next = choose(group, null);
     return next != null
         && !holdsApart(group, next.runner())
+        && preference(group, next.runner()) <= preference(group, holder)
         && candidates.fitness(next.runner(), group) instanceof Fitness.Fit;
   }
 

@@ -2,6 +2,7 @@ package dev.koi.core.message;
 
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.ServiceName;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.replication.ReplicaReport;
 import java.time.Duration;
@@ -243,12 +244,15 @@ public record GroupReport(
     return has(ProblemKind.SERVICE_WAITING) || has(ProblemKind.SERVICE_AWAITS_RESTORE);
   }
 
-  /** Whether such a service is not promoted, so that it does not run. */
-  public boolean awaitsFirstStart() {
+  /** Whether this service does. */
+  public boolean waits(ServiceName service) {
     return problems.stream()
         .filter(each -> each.is(ProblemKind.SERVICE_WAITING) || each.is(ProblemKind.SERVICE_AWAITS_RESTORE))
-        .map(each -> each.finding().subjects().service())
-        .anyMatch(
-            name -> services.stream().anyMatch(s -> s.name().equals(name) && s.state() == ServiceState.STARTED));
+        .anyMatch(each -> service.text().equals(each.finding().subjects().service()));
+  }
+
+  /** Whether one that waits is not promoted, so that it does not run. */
+  public boolean awaitsFirstStart() {
+    return services.stream().anyMatch(each -> each.state() == ServiceState.STARTED && waits(each.name()));
   }
 }

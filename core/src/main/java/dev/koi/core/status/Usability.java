@@ -63,14 +63,10 @@ public final class Usability {
     if (service == null) {
       return Cause.NO_SUCH_SERVICE;
     }
-    if (report.has(ProblemKind.SERVICE_AWAITS_RESTORE)) {
+    if (report.waits(name) && report.has(ProblemKind.SERVICE_AWAITS_RESTORE)) {
       return Cause.AWAITS_RESTORE;
     }
-    boolean waits =
-        report.problems().stream()
-            .filter(each -> each.is(ProblemKind.SERVICE_WAITING))
-            .anyMatch(each -> name.equals(each.finding().subjects().service()));
-    if (waits || service.failed() || service.state() != ServiceState.PROMOTED) {
+    if (report.waits(name) || service.failed() || service.state() != ServiceState.PROMOTED) {
       return Cause.NOT_RUNNING;
     }
     if (wanted.token() == null) {

@@ -29,6 +29,7 @@ import dev.koi.core.message.Message.Report;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.Seat;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.message.ServiceState;
 import dev.koi.core.name.Cast;
@@ -36,6 +37,7 @@ import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.reason.ElectorReason;
 import dev.koi.core.reason.English;
 import dev.koi.core.recovery.Recovery;
@@ -89,6 +91,7 @@ final class GroupCluster {
     Held.Continuity continuity = Held.Continuity.STEADY;
     boolean stray;
     boolean vip;
+    List<ServiceProblem> problems = List.of();
     final SortedMap<ServiceName, ServiceReport> checks = new TreeMap<>();
     Held held;
     Moment failed;
@@ -250,6 +253,17 @@ final class GroupCluster {
         worker.checks.put(
             service.name(), service.with(new RankingCheck(result, Duration.ofMillis(200))));
       }
+      case "serving" ->
+          worker.checks.put(
+              new ServiceName(w[2]),
+              new ServiceReport(new ServiceName(w[2]), ServiceState.PROMOTED, null, false, null));
+      case "waiting" -> {
+        var service =
+            new ServiceReport(new ServiceName(w[2]), ServiceState.STARTED, null, false, null);
+        worker.checks.put(service.name(), service);
+        var waits = ProblemKind.SERVICE_WAITING.of("it waits", "wait").ofService(service.name());
+        worker.problems = List.of(ServiceProblem.of(waits));
+      }
       case "failed" -> worker.failed = now();
       case "deaf" -> worker.deaf = !worker.deaf;
       case "resumed" -> worker.continuity = Held.Continuity.RESUMED;
@@ -345,7 +359,8 @@ final class GroupCluster {
             false,
             worker.failed == null ? null : now().since(worker.failed),
             List.copyOf(worker.checks.values()),
-            List.of())
+            List.of(),
+            worker.problems)
         .withResources(worker.vip ? List.of("ip1") : List.of())
         .withHoldsApart(
             apart.containsKey(group) && agreed.group(apart.get(group)).isHeldBy(Cast.node(name)));
