@@ -555,9 +555,14 @@ public final class Elector {
       }
       return;
     }
-    if (placement.isBetterApart(name, holder) && !isContested(name, holder.id())) {
-      relocate(name, group, holder.id(), new Relocation.Apart());
-      return;
+    // At a cold start it is granted before its database, which goes wherever the data is.
+    GroupReport report = holder.group(name);
+    if (report != null && report.holdsApart() && report.replica() == null && report.awaitsFirstStart()) {
+      again = true;
+      if (placement.isBetterApart(name, holder) && !isContested(name, holder.id())) {
+        relocate(name, group, holder.id(), new Relocation.Apart());
+        return;
+      }
     }
     GroupSpec spec = at.agreed().spec().group(name);
     Duration delay = spec == null ? null : spec.failback();

@@ -198,18 +198,8 @@ final class Placement {
     return false;
   }
 
-  /**
-   * Whether a group that waits for another one should leave that one's node before it starts. At a
-   * cold start it is granted first, and the other one goes wherever its data is.
-   */
+  /** Whether {@code apart_from} alone makes another node better than the holder. */
   boolean isBetterApart(GroupName group, Peer holder) {
-    GroupReport report = holder.group(group);
-    if (report == null
-        || !report.holdsApart()
-        || report.replica() != null
-        || !report.awaitsFirstStart()) {
-      return false;
-    }
     Choice next = choose(group, null);
     return next != null
         && !holdsApart(group, next.runner())
