@@ -6,8 +6,9 @@ import time
 from harness import debian
 from harness.container import Container
 from harness.debian import eventually
+from harness.short_disturbances import disturb
 from slow_manual import PostgresqlCase
-from slow_manual_restores import LOST, START, copy, without_terminal
+from slow_manual_restores import LOST, START, as_superuser, copy, without_terminal
 
 ALONE = True
 PAGE = "how-to/application.md"
@@ -36,17 +37,18 @@ class ApplicationTest(PostgresqlCase):
         self.await_site()
         self.assert_password_is_hidden()
 
-        self.outlast_a_cable_and_a_failover()
+        self.outlast_disturbances_and_a_failover()
         self.lose_power()
         self.lose_all_nodes()
 
-    def outlast_a_cable_and_a_failover(self) -> None:
+    def outlast_disturbances_and_a_failover(self) -> None:
         web, process = self.master("web"), self.process()
-        self.network.unplug(web, "lan")
-        time.sleep(1)
-        self.network.heal()
-        self.await_site()
-        self.assertEqual(process, self.process())
+        connections = self.connections()
+        for disturbance in disturb(self.network, self.machines, web):
+            time.sleep(15)  # five suspensions within a minute would move the group
+            self.await_site()
+            self.assertEqual(process, self.process(), disturbance)
+            self.assertLessEqual(connections, self.connections(), disturbance)
         self.running()[0].run(f"koi move default {next(name for name in 'abc' if name != web)}")
         database = self.master("default")
         self.power_off(database)
@@ -113,6 +115,13 @@ class ApplicationTest(PostgresqlCase):
     def process(self) -> tuple[str, str]:
         web = self.master("web")
         return web, self.machines[web].run("systemctl show -p MainPID -p InvocationID miniflux")
+
+    def connections(self) -> set[str]:
+        """The application's, on the database's master."""
+        query = "SELECT pid FROM pg_stat_activity WHERE usename = 'news' AND application_name = ''"
+        found = set(as_superuser(self.machines[self.master("default")], query).split())
+        self.assertTrue(found)
+        return found
 
     def url(self) -> str:
         return self.any().run("koi database url").strip()
