@@ -8,7 +8,12 @@
 
 enum suspension_state { RUNNING, SUSPENDING, SUSPENDED, RESUMING };
 enum suspension_scope { NO_SCOPE, EPOCH_TREE, BASE_TREE, DECLARED_TREES };
-enum { SUSPENSION_PERMIT = 1 << 4, SUSPENSION_NO_COMMANDS = 1 << 5, SUSPENSION_LOCAL_WRITES = 1 << 6 };
+enum {
+  SUSPENSION_PERMIT = 1 << 4,
+  SUSPENSION_NO_COMMANDS = 1 << 5,
+  SUSPENSION_LOCAL_WRITES = 1 << 6,
+  SUSPENSION_NEEDS_ANSWER = 1 << 7,
+};
 
 enum suspension_state state_in(uint64_t suspension);
 enum suspension_scope scope_in(uint64_t suspension);

@@ -78,6 +78,17 @@ static uint64_t number_property(const char *name) {
   return strtoull(text, NULL, 10);
 }
 
+/* A name that is cut off is no related unit's, so it counts as a dependent. */
+static void copy_dependents(struct unit *unit) {
+  static const char *const names[] = {"BoundBy", "RequiredBy", "RequisiteOf", "PropagatesStopTo"};
+  char *to = unit->dependents, *end = to + sizeof unit->dependents;
+  for (size_t i = 0; i < sizeof names / sizeof *names && to + 1 < end; i++) {
+    *to++ = ' ';
+    copy_property(names[i], to, (size_t) (end - to));
+    to += strlen(to);
+  }
+}
+
 bool is_down(const struct unit *unit) {
   return strcmp(unit->active, "inactive") == 0 || strcmp(unit->active, "failed") == 0;
 }
@@ -101,7 +112,7 @@ int show_unit(struct unit *unit) {
   char *properties = "--property=LoadState,ActiveState,SubState,Result,Type,UnitFileState,FreezerState,"
       "ControlGroup,MainPID,ControlPID,NRestarts,InactiveExitTimestampMonotonic,TriggeredBy,Triggers,"
       "ConsistsOf,Id,Persistent,ExecMainCode,ExecMainStatus,EnvironmentFiles,Wants,Slice,Accept,PAMName,"
-      "RemainAfterExit,ExecStart";
+      "RemainAfterExit,ExecStart,BoundBy,RequiredBy,RequisiteOf,PropagatesStopTo";
   int ends[2];
   must(pipe2(ends, O_CLOEXEC), "make a pipe");
   pid_t child = spawn((char *[]){"systemctl", "show", properties, "--", unit->name, NULL}, ends[1]);
@@ -117,6 +128,7 @@ int show_unit(struct unit *unit) {
   unit->has_pam = *property("PAMName") != '\n';
   unit->remains = strncmp(property("RemainAfterExit"), "yes", 3) == 0;
   unit->runs_client = runs_container_client(property("ExecStart"));
+  copy_dependents(unit);
   copy_property("Slice", unit->slice, sizeof unit->slice);
   copy_property("LoadState", unit->load, sizeof unit->load);
   copy_property("ActiveState", unit->active, sizeof unit->active);
@@ -150,20 +162,37 @@ static void add_unit(struct units *units, const char *name, enum relation relati
 }
 
 /* systemctl puts a name with a backslash in double quotes, and doubles the backslash. */
-static void add_listed(struct units *units, const char *list, enum relation relation) {
-  while (*list != '\n' && *list != 0) {
-    char name[UNIT_NAME_SIZE];
-    size_t length = 0;
-    bool quoted = *list == '"';
-    for (; *list != ' ' && *list != '\n' && *list != 0; list++) {
-      if (*list == '"') continue;
-      if (quoted && list[0] == '\\' && list[1] == '\\') list++;
-      if (length < sizeof name - 1) name[length++] = *list;
-    }
-    name[length] = 0;
-    if (length > 0) add_unit(units, name, relation);
-    list += *list == ' ';
+static bool next_listed(const char **rest, char name[UNIT_NAME_SIZE]) {
+  const char *list = *rest + strspn(*rest, " ");
+  size_t length = 0;
+  bool quoted = *list == '"';
+  for (; *list != ' ' && *list != '\n' && *list != 0; list++) {
+    if (*list == '"') continue;
+    if (quoted && list[0] == '\\' && list[1] == '\\') list++;
+    if (length < UNIT_NAME_SIZE - 1) name[length++] = *list;
   }
+  name[length] = 0;
+  *rest = list;
+  return length > 0;
+}
+
+static void add_listed(struct units *units, const char *list, enum relation relation) {
+  for (char name[UNIT_NAME_SIZE]; next_listed(&list, name);) add_unit(units, name, relation);
+}
+
+static bool is_among(const struct units *units, const char *name) {
+  for (const struct unit *unit = units->items; unit < units->items + units->count; unit++) {
+    if (strcmp(unit->name, name) == 0 || strcmp(unit->id, name) == 0) return true;
+  }
+  return false;
+}
+
+bool find_dependent(const struct units *units, const struct unit *unit, char name[UNIT_NAME_SIZE]) {
+  for (const char *list = unit->dependents; next_listed(&list, name);) {
+    const char *kind = strrchr(name, '.');
+    if ((kind == NULL || strcmp(kind, ".target") != 0) && !is_among(units, name)) return true;
+  }
+  return false;
 }
 
 int show_related(const char *name, struct units *units) {
@@ -181,6 +210,10 @@ int show_related(const char *name, struct units *units) {
 
 int start_unit(const char *name) {
   return await_code(spawn((char *[]){"systemctl", "start", "--", (char *) name, NULL}, STDOUT_FILENO));
+}
+
+void reset_failed(const char *name) {
+  await_code(spawn((char *[]){"systemctl", "reset-failed", "--", (char *) name, NULL}, STDOUT_FILENO));
 }
 
 /* Not with --no-block: at shutdown, `delay-stop` knows of a stop only by the systemctl that waits for it. */

@@ -27,6 +27,7 @@ struct unit {
   bool accepts, has_pam, remains; /* Accept=, PAMName=, RemainAfterExit= */
   bool runs_client;        /* its ExecStart= is a container client */
   char slice[UNIT_NAME_SIZE];
+  char dependents[4096];   /* the units that systemd stops with it, as systemctl lists them */
   enum relation relation;
   char load[32], active[32], sub[32], result[32], type[32], file_state[32], freezer[32], cgroup[1024];
   pid_t main;    /* 0: none */
@@ -54,6 +55,12 @@ const char *plain_name(const char *unit);
 int show_unit(struct unit *unit);
 int show_related(const char *name, struct units *units);
 int start_unit(const char *name);
+
+/* Clears the unit's count of starts too. If that fails, systemctl says why, and so does the next start. */
+void reset_failed(const char *name);
+
+/* Names a unit, other than a target, that systemd stops with this one although it is not among `units`. */
+bool find_dependent(const struct units *units, const struct unit *unit, char name[UNIT_NAME_SIZE]);
 
 /* Returns the systemctl that waits until all of them have stopped. */
 pid_t begin_stop(const struct units *units);

@@ -293,7 +293,7 @@ static void read_cgroup(pid_t pid, char *line, size_t size) {
   line[strcspn(line, "\n")] = 0;
 }
 
-bool escaped(bool cut) {
+static bool find_escaped(bool cut, bool (*is_harmless)(pid_t pid)) {
   static char own[4096], line[4096], trees[80], of_guards[80];
   pid_t launcher = (pid_t) board->launcher, former = (pid_t) board->former;
   bool found = false;
@@ -316,6 +316,7 @@ bool escaped(bool cut) {
       read_cgroup(pid, line, sizeof line);
       bool in_tree = strstr(line, trees) != NULL || strstr(line, of_guards) != NULL;
       bool away = line[0] != 0 && strcmp(line, own) != 0 && !in_tree;
+      if (away && is_harmless != NULL && is_harmless(pid)) away = false;
       found |= away;
       if (away && handle >= 0) kill_through(handle);
     }
@@ -323,6 +324,18 @@ bool escaped(bool cut) {
   }
   return found;
 }
+
+bool escaped(bool cut) { return find_escaped(cut, NULL); }
+
+/* Podman starts it in a scope of systemd. It only answers the containers of this machine. */
+static bool is_podman_dns(pid_t pid) {
+  char link[32], program[PATH_MAX] = "";
+  snprintf(link, sizeof link, "/proc/%d/exe", pid);
+  const char *name = readlink(link, program, sizeof program - 1) > 0 ? strrchr(program, '/') : NULL;
+  return name != NULL && (strcmp(name, "/aardvark-dns") == 0 || strcmp(name, "/aardvark-dns (deleted)") == 0);
+}
+
+bool escapes_freezing(void) { return find_escaped(false, is_podman_dns); }
 
 bool inhabited_cgroups(const struct cell *c, bool cut) {
   bool found = inhabited_cgroup(c, "freezer", cut); /* first, because it may still freeze the others */

@@ -56,6 +56,9 @@ const char *read_mark(pid_t pid);
    launcher all the same; of which group he is nobody can tell any more, so he dies with each that is cut. */
 bool escaped(bool cut);
 
+/* The same for a suspension, which Podman's DNS server does not prevent (SAFETY S3). */
+bool escapes_freezing(void);
+
 /* The base tree and every epoch's, not only the present one's. */
 bool inhabited_cgroups(const struct cell *c, bool cut);
 

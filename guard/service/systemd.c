@@ -130,6 +130,9 @@ static int start_with_triggers(const char *name, uint64_t timeout) {
   }
   exchange_stamps(&units, true);
   for (const struct unit *unit = units.items; down && unit < units.items + units.count; unit++) {
+    if (strcmp(unit->active, "failed") == 0) reset_failed(unit->name); /* it may be at its start limit */
+  }
+  for (const struct unit *unit = units.items; down && unit < units.items + units.count; unit++) {
     bool wanted = unit->relation == TRIGGER && is_down(unit) && strncmp(unit->file_state, "enabled", 7) == 0;
     int code = wanted ? start_unit(unit->name) : 0;
     if (code != 0) return code;

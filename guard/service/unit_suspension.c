@@ -1,6 +1,7 @@
 #define _GNU_SOURCE
 #include "unit_suspension.h"
 
+#include <dirent.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -11,6 +12,8 @@
 
 /* The name of the slice's folder of drop-ins must fit too. */
 enum { MAX_SLICE_NAME = 253 };
+
+static const char ESCAPED[] = "has a process outside its cgroup, as after su or sudo";
 
 static bool has_cgroup(const struct unit *unit) {
   return is_kind(unit, ".service") || is_kind(unit, ".socket");
@@ -30,7 +33,13 @@ static bool has_default_slice(const struct unit *unit) {
 }
 
 /* Each obstacle continues a sentence that begins with the unit's name; NULL: there is none. */
-static const char *obstacle_in_settings(const struct unit *unit) {
+static const char *obstacle_in_settings(const struct units *units, const struct unit *unit) {
+  static char text[UNIT_NAME_SIZE + 80];
+  char dependent[UNIT_NAME_SIZE];
+  if (find_dependent(units, unit, dependent)) {
+    snprintf(text, sizeof text, "is needed by %s, which is not frozen without PartOf=", dependent);
+    return text;
+  }
   bool only_starts = is_kind(unit, ".timer") || is_kind(unit, ".path") || is_kind(unit, ".target");
   if (only_starts || strcmp(unit->load, "loaded") != 0) return NULL;
   if (!has_cgroup(unit)) return "is no service, socket, timer, path or target";
@@ -57,35 +66,57 @@ static bool has_left(long pid, const char *slice) {
   return read_text(path, text, sizeof text) > 0 && !is_in_slice(text, slice);
 }
 
+/* The kernel lists a child under the thread that has made it. */
 static bool has_child_outside(long pid, const char *slice) {
-  char path[64], children[8192], *next = children;
-  snprintf(path, sizeof path, "/proc/%ld/task/%ld/children", pid, pid);
-  read_text(path, children, sizeof children);
-  for (long child; (child = strtol(next, &next, 10)) > 0 && *next == ' ';) {
-    if (has_left(child, slice)) return true;
+  char path[NAME_MAX + 64], children[8192];
+  snprintf(path, sizeof path, "/proc/%ld/task", pid);
+  DIR *threads = opendir(path);
+  if (threads == NULL) return false;
+  bool found = false;
+  for (const struct dirent *thread; !found && (thread = readdir(threads)) != NULL;) {
+    snprintf(path, sizeof path, "/proc/%ld/task/%s/children", pid, thread->d_name);
+    if (thread->d_name[0] == '.' || read_text(path, children, sizeof children) == 0) continue;
+    char *next = children;
+    for (long child; !found && (child = strtol(next, &next, 10)) > 0 && *next == ' ';) {
+      found = has_left(child, slice);
+    }
   }
-  return false;
+  closedir(threads);
+  return found;
 }
 
-static const char *obstacle_in_processes(const struct unit *unit, const char *slice) {
-  static const char escaped[] = "has a process outside its cgroup, as after su or sudo";
-  if (unit->main > 0 && has_left(unit->main, slice)) return escaped;
+static const char *obstacle_in_cgroup(const char *folder, const char *slice) {
   char path[PATH_MAX], line[32];
-  snprintf(path, sizeof path, "%s%s/cgroup.procs", cgroup_hierarchy(), unit->cgroup);
+  if (snprintf(path, sizeof path, "%s/cgroup.procs", folder) >= PATH_MAX) return "has too deep cgroups";
   FILE *procs = fopen(path, "re");
   const char *found = NULL;
   while (procs != NULL && found == NULL && fgets(line, sizeof line, procs) != NULL) {
     pid_t pid = (pid_t) strtol(line, NULL, 10);
     struct process p;
     if (read_process(pid, &p) == 1 && is_container_client(pid, &p)) found = "runs a container client";
-    else if (has_child_outside(pid, slice)) found = escaped;
+    else if (has_child_outside(pid, slice)) found = ESCAPED;
   }
   if (procs != NULL) fclose(procs);
+  DIR *below = opendir(folder);
+  for (const struct dirent *entry; below != NULL && found == NULL && (entry = readdir(below)) != NULL;) {
+    const char *name = entry->d_name;
+    if (entry->d_type != DT_DIR || strcmp(name, ".") == 0 || strcmp(name, "..") == 0) continue;
+    snprintf(path, sizeof path, "%s/%s", folder, name);
+    found = obstacle_in_cgroup(path, slice);
+  }
+  if (below != NULL) closedir(below);
   return found;
 }
 
-static const char *obstacle_now(const struct unit *unit, const char *name) {
-  const char *found = obstacle_in_settings(unit), *slice = slice_name(name);
+static const char *obstacle_in_processes(const struct unit *unit, const char *slice) {
+  if (unit->main > 0 && has_left(unit->main, slice)) return ESCAPED;
+  char folder[PATH_MAX];
+  snprintf(folder, sizeof folder, "%s%s", cgroup_hierarchy(), unit->cgroup);
+  return obstacle_in_cgroup(folder, slice);
+}
+
+static const char *obstacle_now(const struct units *units, const struct unit *unit) {
+  const char *found = obstacle_in_settings(units, unit), *slice = slice_name(units->items[0].name);
   if (found != NULL || strcmp(unit->load, "loaded") != 0) return found;
   if (!unit->wants_slice || (has_cgroup(unit) && strcmp(unit->slice, slice) != 0)) {
     return "does not get its slice from koi's drop-in";
@@ -110,7 +141,7 @@ static void report_obstacle(const char *unit, const char *obstacle) {
 void report_freezable(const struct units *units) {
   const char *name = units->items[0].name, *found = obstacle_on_machine(units);
   for (const struct unit *unit = units->items; found == NULL && unit < units->items + units->count; unit++) {
-    const char *own = obstacle_now(unit, name);
+    const char *own = obstacle_now(units, unit);
     if (own == NULL) continue;
     report_obstacle(unit->name, own);
     return;
@@ -132,7 +163,7 @@ int refuse_unsuspendable(const char *name) {
   const char *found = obstacle_on_machine(&units);
   for (size_t i = 0; found == NULL && i < units.count; i++) {
     name = units.items[i].name;
-    found = obstacle_in_settings(&units.items[i]);
+    found = obstacle_in_settings(&units, &units.items[i]);
   }
   if (found != NULL) fprintf(stderr, "%s %s\n", name, found);
   return found != NULL;

@@ -78,6 +78,13 @@ bool has_units(const struct watch *w) {
   return false;
 }
 
+void kill_slices(const struct watch *w) {
+  EACH_JOB(j, w) {
+    const char *unit = unit_of(j);
+    if (unit != NULL) kill_slice(unit);
+  }
+}
+
 /* The child of a later state thaws only after the state has changed. */
 bool kill_thawed_slices(const struct watch *w, uint64_t suspension) {
   bool found = false;
@@ -118,7 +125,7 @@ static void complete_suspension(const struct watch *w, uint64_t suspension) {
   change_slices(w, await_slice);
   if (scope != DECLARED_TREES) return;
   proc.file = open("/proc", O_RDONLY | O_DIRECTORY | O_CLOEXEC); /* the guard's has a shared position */
-  if (proc.file < 0 || escaped(false)) _exit(FREEZER_ESCAPED);
+  if (proc.file < 0 || escapes_freezing()) _exit(FREEZER_ESCAPED);
 }
 
 /* It has joined the tree FREEZER, so whoever changes the state after this check kills it before acting. */

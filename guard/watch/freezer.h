@@ -14,6 +14,7 @@ pid_t start_freezer(const struct watch *w, uint64_t suspension);
 
 /* Whether a suspension of this group freezes a unit's slice. */
 bool has_units(const struct watch *w);
+void kill_slices(const struct watch *w);
 
 /* For a group that is suspended with this value of the word. Returns whether there was one (SAFETY S8). */
 bool kill_thawed_slices(const struct watch *w, uint64_t suspension);

@@ -16,6 +16,7 @@
 #include "freezer.h"
 
 #define LONGEST_WAIT_OF_SYSTEMD (3 * SECOND)
+#define ORDINARY_WAIT_OF_SYSTEMD (20 * MILLI) /* for a process that is not frozen */
 
 static uint64_t woke; /* CLOCK_BOOTTIME */
 
@@ -37,6 +38,21 @@ static void wake_daemon(const struct watch *w) {
   say('P', w, &(uint64_t[]){htobe64(w->epoch), htobe64(phase_of(w))}, 16);
 }
 
+/* Its scripts and removals may need systemd, and nothing but its lease bounds what it still does. */
+static bool is_ending_unfrozen(const struct watch *w) {
+  if (w->epoch == 0 || w->count == 0 || is_suspended(w) || phase_of(w) == CONFIRMED) return false;
+  bool runs = state_in(cell_of(w)->suspension) == RUNNING;
+  bool suspends = !runs || (cell_of(w)->suspension & SUSPENSION_PERMIT) != 0;
+  return phase_of(w) != ARMED || (!suspends && w->elapsed >= w->soft);
+}
+
+static bool is_systemd_needed(void) {
+  for (const struct watch *w = watches; w < watches + CELLS; w++) {
+    if (is_ending_unfrozen(w)) return true;
+  }
+  return false;
+}
+
 /* From version 255, systemd does nothing else until a new process has executed its program. */
 static bool keeps_systemd_waiting(struct watch *w) {
   char call[256] = "";
@@ -44,7 +60,8 @@ static bool keeps_systemd_waiting(struct watch *w) {
   long number = call[0] >= '0' && call[0] <= '9' ? strtol(call, NULL, 10) : -1;
   if (number != SYS_clone3 && number != SYS_clone) w->systemd_waits = 0;
   else if (w->systemd_waits == 0) w->systemd_waits = at.boot;
-  return w->systemd_waits != 0 && at.boot - w->systemd_waits >= LONGEST_WAIT_OF_SYSTEMD;
+  uint64_t waited = w->systemd_waits == 0 ? 0 : at.boot - w->systemd_waits;
+  return waited >= LONGEST_WAIT_OF_SYSTEMD || (waited >= ORDINARY_WAIT_OF_SYSTEMD && is_systemd_needed());
 }
 
 /* SAFETY S8 */
@@ -55,7 +72,14 @@ static bool must_end_units(struct watch *w, uint64_t suspension) {
   char text[256];
   snprintf(text, sizeof text, "%.64s cannot stay suspended, so it is killed: %s", cell_of(w)->group, cause);
   say('M', w, text, strlen(text));
+  kill_slices(w);
   return true;
+}
+
+/* SAFETY S9: a release before W spares the machine its fencing. A guard that stood still cannot tell. */
+static bool lacks_answer(const struct watch *w, uint64_t suspension) {
+  bool awake_since_soft = at.boot - woke + w->soft > w->elapsed;
+  return (suspension & SUSPENSION_NEEDS_ANSWER) != 0 && w->elapsed >= w->hard && awake_since_soft;
 }
 
 bool follow_suspension(struct watch *w, bool daemon_gone, bool *cut_due) {
@@ -78,7 +102,8 @@ bool follow_suspension(struct watch *w, bool daemon_gone, bool *cut_due) {
       *cut_due = lapsed && c->phase == ARMED ? w->elapsed >= confirmation_deadline(w) : ends;
       break;
     case SUSPENDED:
-      *cut_due = ends || w->elapsed >= w->w + SUSPENSION_LIMIT || must_end_units(w, seen);
+      *cut_due = ends || w->elapsed >= w->w + SUSPENSION_LIMIT || lacks_answer(w, seen)
+          || must_end_units(w, seen);
       break;
     case RESUMING: *cut_due = ends; break;
   }

@@ -1,18 +1,20 @@
 """The guards freeze a group whose lease has lapsed, and then thaw or kill it (SAFETY S2 to S5)."""
 
 import contextlib
+import os
+import shutil
 import signal
 import subprocess
 from pathlib import Path
 
-from board import ARMED, BASE, MILLI, PROMOTED, SHARED, UNCONFIRMED, boot, epoch_body, frame
-from case import EPOCH, FAR, GROUP, Armed, lives
+from board import ARMED, BASE, MILLI, PROMOTED, SHARED, UNCONFIRMED, boot, command, epoch_body, frame, words
+from case import EPOCH, FAR, GROUP, Armed, lives, remove_cgroup
 
 from harness import disks
 
 RUNNING, SUSPENDING, SUSPENDED, RESUMING = range(4)
 EPOCH_TREE, BASE_TREE, DECLARED_TREES = 4, 8, 12
-PERMIT, NO_COMMANDS, LOCAL_WRITES, ONE_CHANGE = 16, 32, 64, 256
+PERMIT, NO_COMMANDS, LOCAL_WRITES, NEEDS_ANSWER, ONE_CHANGE = 16, 32, 64, 128, 256
 SOFT = 3000 * MILLI
 # It appends to a file of its own for as long as it runs.
 WRITER = "while :; do echo >>ticks-$$; sleep 0.05; done"
@@ -127,6 +129,61 @@ class SuspensionTest(Suspendable):
         self.cell.set("suspension", DECLARED_TREES | PERMIT)
         self.confirmed()
         self.assertFalse(lives(self.base))
+
+    def test_the_dns_server_of_podman_may_have_left_the_trees(self):
+        self.promote(scope=None)
+        program = shutil.copy(shutil.which("sleep"), self.folder / "aardvark-dns")
+        server = self.running(9, BASE, EPOCH, f"exec {program} 1000")
+        self.eventually(lambda: Path(f"/proc/{server}/exe").resolve().name == "aardvark-dns", "it runs")
+        Path(f"{self.trees()}-guard", "cgroup.procs").write_text(str(server))
+        self.cell.set("suspension", DECLARED_TREES | PERMIT)
+        self.eventually(lambda: self.cell.get("suspension") % 4 == SUSPENDED, "it is suspended", 15)
+        self.assertEqual(ARMED, self.cell.get("phase"))
+
+    def test_a_suspension_that_the_daemon_has_not_answered_is_released_at_lhard(self):
+        self.promote(BASE_TREE | NEEDS_ANSWER, hard=2 * SOFT)
+        ticks = self.await_state(SUSPENDED)
+        self.eventually(lambda: b"released" in self.received(), "it is released", 15)
+        self.assert_killed_while_frozen(ticks)
+
+
+class BlockedSystemdTest(Suspendable):
+    """In mount namespaces of their own, the guards read our files in place of those of process 1."""
+
+    CLONE3 = 435
+
+    def begin(self, *arguments):
+        unified = Path("/sys/fs/cgroup/unified")
+        root = (unified if unified.exists() else unified.parent) / f"{self.node}-systemd"
+        if not os.access(root.parent / "cgroup.subtree_control", os.W_OK):
+            self.skipTest("needs root and cgroup v2")
+        (root / "system.slice/system-koi_a.service.slice").mkdir(parents=True)
+        self.addCleanup(self.eventually, lambda: remove_cgroup(root), "the slice is removed")
+        (self.folder / "cgroup").write_text(f"0::/{root.name}/init.scope\n")
+        (self.folder / "syscall").write_text("running\n")
+        mounts = "".join(f"mount --bind {name} /proc/1/{name} && " for name in ("cgroup", "syscall"))
+        self.binary = self.script(
+            "run-guard", f"""exec unshare -m sh -c '{mounts}exec "$0" "$@"' {self.binary} "$@" """
+        )
+        super().begin(*arguments)
+
+    def test_the_wait_for_systemd_ends_when_another_group_is_cut(self):
+        removal = words(self.folder, self.script("remove"), "remove", "a.service")
+        self.arm(command("L", 1, removal), soft=SOFT, hard=FAR, cut=2 * FAR)
+        self.cell.set("suspension", EPOCH_TREE | PERMIT)
+        other = self.board.cell(2)
+        self.hand_over(self.order("L", "hang", "exec sleep 1000"), number=2)
+        other.fill("other", EPOCH, soft=FAR, hard=FAR, cut=2 * FAR, w=3 * FAR, retry=FAR)
+        other.renew()
+        for guard in ("guard0", "guard1"):
+            self.send(guard, frame("A", 2, epoch_body(EPOCH)))
+        self.eventually(lambda: self.cell.get("suspension") % 4 == SUSPENDED, "it is suspended")
+        self.send("guard0", frame("C", 2, epoch_body(EPOCH)))
+        self.eventually(lambda: "hang" in self.names(), "the other group's removal waits")
+        self.assertEqual(ARMED, self.cell.get("phase"))
+
+        (self.folder / "syscall").write_text(f"{self.CLONE3} 0x0\n")
+        self.eventually(lambda: self.cell.get("phase") != ARMED, "it is cut before the usual 3 s", 2.5)
 
 
 class StalledDiskTest(Suspendable):

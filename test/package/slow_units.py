@@ -270,3 +270,65 @@ class UnitsTest(unittest.TestCase):
             self.assertNotIn(pid, self.sleepers())
             self.assertEqual("0\n", self.node.run(f"test ! -e /run/{self.name} && cat {freeze}"))
         self.assertEqual("active", self.state())
+
+    def test_a_dependent_outside_the_slice_is_refused(self):
+        sleep = "[Service]\nExecStart=/bin/sleep 7001\n"
+        worker = f"{self.name}-worker.service"
+        for keys, refused in (
+            ("BindsTo=NAME.service", True),
+            ("Requires=NAME.service", True),
+            ("Requisite=NAME.service", True),
+            ("StopPropagatedFrom=NAME.service", True),
+            ("Requires=NAME.service\nPartOf=NAME.service", False),
+        ):
+            files = {".service": sleep, "-worker.service": f"[Unit]\n{keys}\n{sleep}"}
+            files[".target"] = "[Unit]\nRequires=NAME.service\n"
+            self.install(files, start=f"{self.name}.target {self.unit} {worker}")
+            answer = self.node.attempt(f"./koi-guard service suspendable {self.unit}")
+            self.assertEqual((refused, refused), (answer.returncode, worker in answer.stdout), keys)
+
+    def test_an_escape_from_a_subgroup_is_found(self):
+        name = f"system-koi_{self.plain_name()}.slice"
+        self.install(
+            {
+                ".service": f"[Unit]\nWants={name}\n[Service]\nSlice={name}\nDelegate=yes\n"
+                "ExecStart=/bin/sh -c 'sleep 7001; true'\n"
+            }
+        )
+        check = f"KOI_SUSPEND=1 ./koi-guard service monitor 9000 - - systemd {self.unit}"
+        eventually(self.sleepers, "it runs")
+        self.assertIn("KOI_FREEZABLE", self.node.attempt(check).stdout)
+        self.node.run(
+            f"main=$(systemctl show --value -p MainPID {self.unit}); cd /sys/fs/cgroup/system.slice;"
+            f" mkdir away {name}/{self.unit}/below; echo $main >{name}/{self.unit}/below/cgroup.procs;"
+            " cat /proc/$main/task/$main/children >away/cgroup.procs"
+        )
+        self.assertIn("has a process outside its cgroup", self.node.attempt(check).stdout)
+
+    def test_a_unit_at_its_start_limit_is_started(self):
+        self.install(
+            {
+                ".service": "[Unit]\nStartLimitIntervalSec=1h\n[Service]\nRestart=always\nRestartSec=0\n"
+                "ExecStart=/bin/sh -c 'test -e /run/NAME && exec sleep 7001'\n"
+            }
+        )
+        eventually(lambda: self.state() == "failed", "systemd has given up")
+        self.node.run(f"touch /run/{self.name}")
+        self.assertEqual(0, self.service("start").returncode)
+        eventually(self.sleepers, "it runs")
+
+    def test_the_death_of_koinode_revokes_the_permits_while_a_slice_is_frozen(self):
+        lines = (
+            (native.ROOT / "packaging/systemd/koinode.service").read_text().replace("\\\n", "").splitlines()
+        )
+        commands = "\n".join(line for line in lines if line.startswith("ExecStopPost="))
+        frozen = f"/sys/fs/cgroup/system.slice/system-koi_{self.plain_name()}.slice"
+        self.node.run(f"mkdir -p {frozen} /run/koi-units/master-of-web")
+        self.addCleanup(self.node.run, f"rmdir {frozen}")
+        for freeze, left in ((0, True), (1, False)):
+            self.install({".service": f"[Service]\nExecStart=/bin/sleep 7001\n{commands}\n"})
+            self.node.run(f"echo {freeze} >{frozen}/cgroup.freeze")
+            eventually(self.sleepers, "it runs")
+            self.kill_sleepers()
+            eventually(lambda: self.state() == "failed", "its commands have ended")
+            self.assertEqual(left, "master-of-web" in self.node.run("ls /run/koi-units"))

@@ -93,6 +93,36 @@ class SuspendedFenceTest {
     assertThat(agent.asked).containsOnly(master.name());
   }
 
+  @Test
+  void theGuardsOfAPausedDaemonReleaseTheGroupBeforeAFencing() {
+    SimNode master = master();
+    master.pause();
+    far.pass(ofSeconds(3));
+    master.resume();
+    far.pass(ofSeconds(5));
+
+    assertThat(agent.asked).isEmpty();
+    assertThat(far.nodes).filteredOn(node -> node.scripts().isMaster()).hasSize(1);
+  }
+
+  @Test
+  void aShortPauseOfTheDaemonOrOfTheMachineKeepsTheEpoch() {
+    SimNode master = master();
+    GroupState before = group(master);
+    master.pause();
+    far.pass(ofSeconds(1));
+    master.resume();
+    far.pass(ofSeconds(10));
+    master.pauseWithGuards();
+    far.pass(ofMillis(1700));
+    master.resume();
+    far.pass(ofSeconds(5));
+
+    assertThat(far.master()).isSameAs(master);
+    assertThat(group(master).epoch()).isEqualTo(before.epoch());
+    assertThat(agent.asked).isEmpty();
+  }
+
   private SimNode master() {
     far.pass(ofSeconds(10));
     return far.master();

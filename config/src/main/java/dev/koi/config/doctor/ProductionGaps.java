@@ -141,8 +141,8 @@ public final class ProductionGaps {
       addToService(
           NodeSetup.Lacking.SUSPENSION,
           service,
-          "is stopped by a short disturbance. koi can freeze and resume it instead, but then kills"
-              + " a replaced master without its stop",
+          "is stopped by a short disturbance. If its plan accepts the key, koi freezes and resumes"
+              + " it instead, but then kills a replaced master without its stop",
           "decline with `suspend false`, or ",
           List.of(line));
     }

@@ -16,6 +16,7 @@ public record Suspension(long word) {
   private static final long PERMIT = 1 << 4;
   private static final long NO_COMMANDS = 1 << 5;
   private static final long LOCAL_WRITES = 1 << 6;
+  private static final long NEEDS_ANSWER = 1 << 7;
   private static final long ONE_CHANGE = 1 << 8;
 
   /** How far the guards are. */
@@ -79,6 +80,20 @@ public record Suspension(long word) {
     return (word & SCOPE_BITS) >= Scope.BASE_TREE.bits;
   }
 
+  /** Whether the guards end a suspension at Lhard, since the daemon has not seen it (SAFETY S9). */
+  public boolean needsAnswer() {
+    return (word & NEEDS_ANSWER) != 0;
+  }
+
+  /**
+   * Completes a {@link #requested} word. In class fence the daemon sets that bit before each
+   * suspension, so its first store during one is its answer.
+   */
+  public Suspension forClass(GroupClass kind) {
+    boolean mayBegin = isActive() ? state() == State.RESUMING : isPermitted();
+    return kind == GroupClass.FENCE && mayBegin ? new Suspension(word | NEEDS_ANSWER) : this;
+  }
+
   /** The next state. */
   public Suspension in(State next) {
     return new Suspension((word & ~STATE_BITS) + next.bits + ONE_CHANGE);
@@ -107,7 +122,7 @@ public record Suspension(long word) {
    * @param resume whether a promotion could begin now (SAFETY S4)
    */
   public Suspension requested(@Nullable Scope permit, boolean resume) {
-    long next = word & ~(PERMIT | LOCAL_WRITES);
+    long next = word & ~(PERMIT | LOCAL_WRITES | NEEDS_ANSWER);
     if (permit != null && (!isActive() || (word & SCOPE_BITS) == permit.bits)) {
       next = (next & ~SCOPE_BITS) | permit.bits | PERMIT;
       next |= permit == Scope.LOCAL_DATABASES ? LOCAL_WRITES : 0;

@@ -2,6 +2,7 @@ package dev.koi.core.elector;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.lease.GroupClass;
 import dev.koi.core.lease.Profile;
 import dev.koi.core.time.Moment;
 import java.util.stream.LongStream;
@@ -40,5 +41,12 @@ class RenewalGraceTest {
       assertThat(profile.election().longest().plus(RenewalGrace.of(profile.lease())))
           .isLessThan(profile.lease().electorWait());
     }
+  }
+
+  @Test
+  void classFenceIsSuspendedOnlyFromLevel7AndWithoutASharedDisk() {
+    assertThat(RenewalGrace.suitsClass(GroupClass.FENCE, 7, false)).isTrue();
+    assertThat(RenewalGrace.suitsClass(GroupClass.FENCE, 7, true)).isFalse();
+    assertThat(RenewalGrace.suitsClass(GroupClass.FENCE, 6, false)).isFalse();
   }
 }

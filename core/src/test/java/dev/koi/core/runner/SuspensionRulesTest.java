@@ -139,6 +139,17 @@ class SuspensionRulesTest {
         .isEqualTo(SuspensionRole.HAS_LEFTOVER);
   }
 
+  @Test
+  void aMountForbidsItDespiteTheKey() {
+    ServiceSpec unit = unit(true, Leftover.named("/srv/shop"));
+    promote(unit);
+    pass(10_000);
+    end(stage.running("shop", Action.STATUS), 90, "KOI_FREEZABLE");
+
+    assertThat(SuspensionRules.scope(stage.state)).isNull();
+    assertThat(SuspensionRules.covers(stage.state, Leftover.named("/srv/shop"))).isFalse();
+  }
+
   private static ServiceSpec unit(@Nullable Boolean suspend, Leftover... leftovers) {
     var options =
         new ServiceOptions(

@@ -123,6 +123,9 @@ final class Slot {
     while (holds(epoch)) {
       long seen = cells.get(number, Word.SUSPENSION);
       Suspension next = new Suspension(seen).requested(permit, resume && !isEnding());
+      if (held instanceof Load.OfGroup load) {
+        next = next.forClass(load.what().timing().kind());
+      }
       if (next.word() == seen || cells.compareAndSet(number, Word.SUSPENSION, seen, next.word())) {
         toldSuspension = next.word();
         return next;

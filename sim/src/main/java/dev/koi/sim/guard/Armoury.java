@@ -135,10 +135,11 @@ final class Armoury implements Guards {
   public Suspension requestSuspension(
       GroupName group, Epoch epoch, Suspension.@Nullable Scope permit, boolean resume) {
     Slot slot = slots.get(group);
-    if (slot == null || !slot.holds(epoch)) {
+    if (slot == null || slot.held == null || !slot.holds(epoch)) {
       return Suspension.NONE;
     }
-    slot.cell.suspension = slot.cell.suspension.requested(permit, resume && slot.cell.phase == null);
+    Suspension next = slot.cell.suspension.requested(permit, resume && slot.cell.phase == null);
+    slot.cell.suspension = next.forClass(slot.held.timing().kind());
     slot.toldSuspension = slot.cell.suspension;
     return slot.cell.suspension;
   }

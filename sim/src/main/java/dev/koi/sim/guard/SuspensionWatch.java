@@ -41,9 +41,19 @@ final class SuspensionWatch {
     return switch (cell.suspension.state()) {
       case SUSPENDING ->
           elapsed.compareTo(lease.soft()) >= 0 ? isUnconfirmed(lease, elapsed) : ends;
-      case SUSPENDED -> ends || elapsed.compareTo(lease.electorWait().plus(LIMIT)) >= 0;
+      case SUSPENDED ->
+          ends
+              || elapsed.compareTo(lease.electorWait().plus(LIMIT)) >= 0
+              || lacksAnswer(lease, elapsed);
       case RUNNING, RESUMING -> ends;
     };
+  }
+
+  /** A guard that stood still cannot tell whether the daemon could have answered (SAFETY S9). */
+  private boolean lacksAnswer(Timing lease, Duration elapsed) {
+    return cell.suspension.needsAnswer()
+        && elapsed.compareTo(lease.hard()) >= 0
+        && elapsed.minus(guard.awake()).compareTo(lease.soft()) < 0;
   }
 
   /** A guard that woke after Lsoft may wait beyond Lhard (SAFETY S3). */
