@@ -6,6 +6,7 @@ from engine_case import EngineCase
 
 from harness.debian import eventually
 from harness.engine_site import REGISTRY, write
+from harness.short_disturbances import disturb as disturb_briefly
 
 ALONE = True
 
@@ -105,6 +106,12 @@ class SuspendedApplicationsTest(EngineCase):
         self.assertEqual(name, self.settled_master())
         self.assertEqual(runs, self.site.runs())
 
+    def assert_outlasts_all_disturbances(self):
+        name, runs = self.settled_master(), self.site.runs()
+        for disturbance in disturb_briefly(self.site.network, self.machines, name):
+            time.sleep(15)  # five suspensions within a minute would move the group
+            self.assertEqual((name, runs), (self.settled_master(), self.site.runs()), disturbance)
+
     def resumptions(self, name):
         return self.machines[name].run("journalctl -u koinode -o cat").count(": resumed after ")
 
@@ -161,7 +168,7 @@ class SuspendedApplicationsTest(EngineCase):
     def test_class_fence_suspends_a_unit_and_a_container(self):
         for service in (CONTAINER, UNIT):
             self.apply(f"{FENCE}group default {{ class fence\n{service}}}\n")
-            self.assert_outlasts_a_short_cut()
+            self.assert_outlasts_all_disturbances()
         request = self.site.folder / "log/request"
         self.assertFalse(request.exists())
 

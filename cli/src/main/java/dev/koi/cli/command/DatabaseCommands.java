@@ -108,8 +108,8 @@ final class DatabaseCommands {
     public Page page() {
       return new Page(
           Purpose.DEFINITION,
-          "Prints the connection string of a declared database, with its owner's password. It leads"
-              + " to the database itself, unless you name its pooler. It needs the cluster's key.",
+          "Prints its connection string. That has the owner's password, so the command needs the"
+              + " cluster's key. It leads to the database itself, unless you name its pooler.",
           "koi database url",
           "koi database url pgbouncer --driver jdbc");
     }
@@ -166,8 +166,8 @@ final class DatabaseCommands {
     public Page page() {
       return new Page(
           Purpose.DEFINITION,
-          "Replaces the generated password of a database's owner, and restarts the services that"
-              + " use it. Other clients need the new output of 'koi database url'.",
+          "Replaces the generated password of its owner. The services that use the database are"
+              + " restarted. Other clients need the new output of 'koi database url'.",
           "koi database rotate-password");
     }
 
@@ -189,8 +189,9 @@ final class DatabaseCommands {
     public Page page() {
       return new Page(
           Purpose.DEFINITION,
-          "Uses a database that waits for its restore as it is: empty, or with what you have"
-              + " loaded. koi then creates what is declared, and starts the services that need it.",
+          "Uses it as it is, instead of waiting for a restore. It may be empty, or have what you"
+              + " have loaded. koi then creates what is declared, and starts the services that need"
+              + " it.",
           "koi database begin");
     }
 

@@ -55,7 +55,7 @@ final class LocalCommands {
         CommandCatalog.parent(
             "database",
             Purpose.DEFINITION,
-            "Manages the database that a service declares, and its owner.",
+            "Manages a declared database and its owner.",
             "koi database url"),
         new Annotated("database url", DatabaseCommands.Url::new),
         new Annotated("database rotate-password", DatabaseCommands.Rotate::new),

@@ -180,14 +180,14 @@ final class ServiceParser {
         files.add(Entries.text(entry));
       } else if (entry.key().equals(DefinitionTree.TEMPLATE)) {
         template = entry;
-      } else if (DependencyLinks.KEYS.contains(entry.key())) {
-        continue; // their values are checked with the services that they name
       } else if (!entry.key().equals(DefinitionTree.PRIORITY)) {
         keys.add(entry);
       } else if (!Entries.text(entry).matches("[0-9]{1,2}")) {
         error(entry.valueAt(), "priority: expected a number from 0 to 99");
       }
     }
+    // Their values are checked with the services that they name.
+    keys.removeIf(key -> DependencyLinks.KEYS.contains(key.key()));
     for (String file : files) {
       if (!files.subSet(file + "/", file + "0").isEmpty()) {
         error(service.at(), file + " would be both a file and a folder");
