@@ -31,6 +31,7 @@ class ApplicationTest(PostgresqlCase):
         first = self.url()
         self.assertIn("sslmode=verify-full", first)
         self.assertIn("Nothing to do", a.run("koi apply cluster.conf"))
+        self.assertIn("Nothing to do", a.run("koi database begin"))
         page.finish()
         self.assertNotEqual(first, self.url())
         self.assertNotEqual(0, a.attempt(f"psql '{first}' -c ''").returncode)

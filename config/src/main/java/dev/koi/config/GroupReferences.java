@@ -47,7 +47,7 @@ final class GroupReferences {
       String hint =
           Closest.to(group.text(), known.stream())
               .map(meant -> "; did you mean " + meant + "?")
-              .orElse("; a section `group " + group + "` would declare it");
+              .orElse("; the groups are " + String.join(", ", known));
       mistakes.add(new Mistake(at, key + " names the unknown group " + group + hint));
     }
   }

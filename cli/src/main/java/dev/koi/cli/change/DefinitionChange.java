@@ -143,7 +143,13 @@ public final class DefinitionChange {
     if (!DatabaseState.concerns(wanted)) {
       return DatabaseState.completed(wanted);
     }
-    Definition next = DatabaseState.carriedOver(wanted, readable(log), exported);
+    Definition current = readable(log);
+    Definition next = DatabaseState.carriedOver(wanted, current, exported);
+    for (String renaming :
+        current == null ? List.<String>of() : DatabaseState.renamings(current, next)) {
+      report.warn(NodePlan.CAUTION + renaming);
+      question = "go on, although " + renaming;
+    }
     for (String place : DatabaseState.awaitingRestore(next)) {
       report.note(
           ServicePlace.parse(place).words()
@@ -241,6 +247,16 @@ public final class DefinitionChange {
     }
     // The stored values have their pins, so one without is new, and means what it does now.
     return propose(log, withPins(DatabaseState.completed(edited), Definition.EMPTY), -1, "");
+  }
+
+  /** {@code koi database begin}. */
+  public int beginDatabase(@Nullable String name) throws Refused {
+    ServicePlace database = DatabaseState.named(client.open(log().currentRevision()), name);
+    if (client.isUsable(database)) {
+      String text = "Nothing to do: " + database.words() + " is in use, and waits for no restore.";
+      return report.end(ExitCode.DONE, "unchanged", false, text, List.of());
+    }
+    return edit(now -> DatabaseState.begun(now, database));
   }
 
   private Definition withPins(Definition wanted, DefinitionLog log) throws Refused {

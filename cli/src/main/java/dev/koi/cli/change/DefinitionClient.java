@@ -9,6 +9,7 @@ import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.rollout.DefinitionLog;
 import dev.koi.core.rollout.Revision;
+import dev.koi.core.service.Dependency;
 import dev.koi.core.service.ServicePlace;
 import dev.koi.core.store.Key;
 import dev.koi.core.tls.TlsOrder;
@@ -226,7 +227,16 @@ public final class DefinitionClient {
 
   /** Asks the leader how applications reach this database or pooler. */
   public UsableAnswer reach(ServicePlace server) throws Refused {
-    var question = new UsableQuestion(List.of(), server.toString());
+    return usable(new UsableQuestion(List.of(), server.toString()));
+  }
+
+  /** Whether applications may use this database now. */
+  boolean isUsable(ServicePlace database) throws Refused {
+    String wanted = new Dependency(database, Dependency.ANY_TOKEN).toString();
+    return usable(new UsableQuestion(List.of(wanted), null)).unusable() == null;
+  }
+
+  private UsableAnswer usable(UsableQuestion question) throws Refused {
     String argument = DefinitionJson.write(UsableQuestion.class, question);
     return step(Command.USABLE, null, argument, UsableAnswer.class);
   }

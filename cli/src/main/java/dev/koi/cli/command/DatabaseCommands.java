@@ -16,7 +16,6 @@ import dev.koi.core.service.DatabaseDriver;
 import dev.koi.core.service.DatabaseLogin;
 import dev.koi.services.definition.DatabaseState;
 import dev.koi.services.definition.DeclaredDatabases;
-import dev.koi.services.definition.Definition;
 import dev.koi.wire.api.Refusal;
 import dev.koi.wire.api.UsableAnswer;
 import java.util.List;
@@ -62,12 +61,11 @@ final class DatabaseCommands {
       this.name = name;
     }
 
-    abstract Definition edit(Definition current);
+    abstract int run(DefinitionChange change) throws Refused;
 
     @Override
     public Integer call() {
-      return DefinitionChange.run(
-          "database " + name, options, world, change -> change.edit(this::edit));
+      return DefinitionChange.run("database " + name, options, world, this::run);
     }
 
     @Override
@@ -172,8 +170,8 @@ final class DatabaseCommands {
     }
 
     @Override
-    Definition edit(Definition current) {
-      return DatabaseState.withNewPassword(current, service);
+    int run(DefinitionChange change) throws Refused {
+      return change.edit(current -> DatabaseState.withNewPassword(current, service));
     }
   }
 
@@ -196,8 +194,8 @@ final class DatabaseCommands {
     }
 
     @Override
-    Definition edit(Definition current) {
-      return DatabaseState.begun(current, service);
+    int run(DefinitionChange change) throws Refused {
+      return change.beginDatabase(service);
     }
   }
 }

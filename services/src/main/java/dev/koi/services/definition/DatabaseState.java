@@ -4,6 +4,7 @@ import dev.koi.config.info.Entries;
 import dev.koi.config.info.Entry;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.service.DatabaseDriver;
+import dev.koi.core.service.ServicePlace;
 import dev.koi.services.ServiceFile;
 import java.security.SecureRandom;
 import java.util.ArrayList;
@@ -136,15 +137,40 @@ public final class DatabaseState {
         definition, database.place()::equals, DeclaredDatabases.GENERATED_PASSWORD, newPassword());
   }
 
+  /** With the user's choice to use this database as it is. */
+  public static Definition begun(Definition definition, ServicePlace database) {
+    return edited(definition, database.toString()::equals, AWAITS, Entries.value(AWAITS, "false"));
+  }
+
+  /** Says which declared databases get another name, and so start empty. */
+  public static List<String> renamings(Definition current, Definition wanted) {
+    List<String> warnings = new ArrayList<>();
+    for (DefinedService before : DefinedService.allOf(current)) {
+      for (DefinedService after : DefinedService.allOf(wanted)) {
+        String was = before.value(DeclaredDatabases.DATABASE).orElse("");
+        String is = after.value(DeclaredDatabases.DATABASE).orElse("");
+        if (before.place().equals(after.place())
+            && DeclaredDatabases.declares(before)
+            && DeclaredDatabases.declares(after)
+            && !was.equals(is)) {
+          warnings.add(
+              "applications get the database %s, which is empty unless it exists; the data stays in %s"
+                  .formatted(is, was));
+        }
+      }
+    }
+    return warnings;
+  }
+
   /**
-   * With the user's choice to use a database as it is.
+   * A database that can wait for a restore.
    *
    * @param name null for the only one
    * @throws IllegalArgumentException if there is none, or there are several
    */
-  public static Definition begun(Definition definition, @Nullable String name) {
+  public static ServicePlace named(Definition definition, @Nullable String name) {
     DeclaredDatabases databases = DeclaredDatabases.of(definition);
-    String named = name == null ? null : databases.behind(databases.named(name)).place();
+    String named = name == null ? null : databases.behind(databases.server(name)).place();
     List<String> places =
         DefinedService.allOf(definition).stream()
             .filter(isManaged(definition))
@@ -158,7 +184,7 @@ public final class DatabaseState {
                   + " restore"
               : "name one of " + String.join(", ", places));
     }
-    return edited(definition, places::contains, AWAITS, Entries.value(AWAITS, "false"));
+    return ServicePlace.parse(places.getFirst());
   }
 
   /** After the restore of a group's data; empty if nothing has waited for it. */

@@ -58,7 +58,7 @@ public final class DeclaredDatabases {
    * @throws IllegalArgumentException if there is none
    */
   public DatabaseLogin login(@Nullable String name, @Nullable DatabaseDriver driver) {
-    return login(name == null ? only() : named(name), driver, null, true);
+    return login(name == null ? only() : server(name), driver, null, true);
   }
 
   /** The nodes that have values of their own. */
@@ -91,6 +91,21 @@ public final class DeclaredDatabases {
         named.isEmpty()
             ? DefinedService.unknown(name, services.stream())
             : DefinedService.ambiguous(name, named));
+  }
+
+  /** The same for a database or pooler, which a user may have named by its declared database. */
+  DefinedService server(String name) {
+    boolean exists =
+        services.stream()
+            .anyMatch(each -> each.isNamed(name) && (mayDeclare(each) || each.isOf("pgbouncer")));
+    for (DefinedService each : exists ? List.<DefinedService>of() : services) {
+      if (declares(each) && each.value(DATABASE).orElseThrow().equals(name)) {
+        throw new IllegalArgumentException(
+            "%s is the name of a database; write its service, %s"
+                .formatted(name, Entries.text(each.entry())));
+      }
+    }
+    return named(name);
   }
 
   /** The database of a pooler; any other service itself. */

@@ -102,6 +102,7 @@ public final class DefinitionParser {
       mistakes.addAll(definition.dependencyLinks().mistakes());
     }
     mistakes.addAll(Defaults.missingKeys(definition));
+    mistakes.addAll(PatroniPort.mistakes(definition));
     int bytes = definition.text().getBytes(StandardCharsets.UTF_8).length;
     if (bytes > Definition.MAX_BYTES) {
       error(

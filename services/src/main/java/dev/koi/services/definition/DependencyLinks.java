@@ -111,7 +111,7 @@ final class DependencyLinks {
     if (key.section() || name.isEmpty()) {
       throw new IllegalArgumentException("expected the name of a service of another group");
     }
-    DefinedService named = databases.named(name);
+    DefinedService named = key.key().equals(USES) ? databases.server(name) : databases.named(name);
     for (DefinedService other : List.of(databases.behind(named), named)) {
       if (other.group().equals(service.group())) {
         throw new IllegalArgumentException(

@@ -12,6 +12,7 @@ import dev.koi.core.service.DatabaseLogin;
 import dev.koi.core.service.Dependencies;
 import dev.koi.core.service.Dependency;
 import dev.koi.core.service.ServiceOptions;
+import dev.koi.core.service.ServicePlace;
 import dev.koi.services.ServiceConf;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -123,6 +124,8 @@ class DependencyLinksTest {
           """
           uses postgresql | uses postgres | 5:57: uses: the definition has no service postgres; did you mean
           uses postgresql | uses vip | uses: vip is no service of PostgreSQL or MariaDB
+          uses postgresql | uses shop | uses: shop is the name of a database; write its service, postgresql
+          defaults 2 | api { patroni_listen 0.0.0.0:6432 } | patroni_listen: that is the port of pgbouncer
           uses postgresql | after shop | after: shop is in the same group
           database shop | port 5433 | uses: postgresql declares no database
           uses postgresql | uses postgresql  database_driver mariadb | mariadb is no driver for PostgreSQL
@@ -174,7 +177,7 @@ class DependencyLinksTest {
     Definition restored = DatabaseState.restored(waiting, GroupName.DEFAULT).orElseThrow();
     assertThat(restored.text()).isEqualTo(old.text());
     assertThat(DatabaseState.carriedOver(waiting, restored, true).text()).isEqualTo(old.text());
-    Definition begun = DatabaseState.begun(waiting, null);
+    Definition begun = DatabaseState.begun(waiting, ServicePlace.parse("default/postgresql"));
     assertThat(applied(SHOP, begun).text()).contains("await_restore false");
     assertThat(
             DatabaseState.awaitingRestore(DatabaseState.carriedOver(begun, Definition.EMPTY, true)))
@@ -192,8 +195,21 @@ class DependencyLinksTest {
   @Test
   void theChoiceToBeginEmptyDoesNotReachAnotherCluster() {
     String own = SHOP.replace("database shop", "database shop  secret secrets/owner { text mine }");
-    Definition begun = DatabaseState.begun(applied(own, Definition.EMPTY), null);
+    Definition begun =
+        DatabaseState.begun(
+            applied(own, Definition.EMPTY), ServicePlace.parse("default/postgresql"));
     assertThat(DatabaseState.awaitingRestore(applied(begun.text(), Definition.EMPTY))).hasSize(1);
+  }
+
+  @Test
+  void anotherNameForTheDatabaseIsPointedOut() {
+    assertThat(
+            DatabaseState.renamings(
+                parse(SHOP), parse(SHOP.replace("database shop", "database new"))))
+        .singleElement()
+        .asString()
+        .endsWith("the data stays in shop");
+    assertThat(DatabaseState.renamings(parse(SHOP), parse(SHOP))).isEmpty();
   }
 
   @Test
