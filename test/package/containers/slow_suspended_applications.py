@@ -108,6 +108,7 @@ class SuspendedApplicationsTest(EngineCase):
 
     def assert_outlasts_all_disturbances(self):
         name, runs = self.settled_master(), self.site.runs()
+        self.machines[name].run("systemctl stop job.timer job.service")  # its job ends a long suspension
         for disturbance in disturb_briefly(self.site.network, self.machines, name):
             time.sleep(15)  # five suspensions within a minute would move the group
             self.assertEqual((name, runs), (self.settled_master(), self.site.runs()), disturbance)

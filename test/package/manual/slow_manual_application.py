@@ -51,6 +51,7 @@ class ApplicationTest(PostgresqlCase):
             self.assertEqual(process, self.process(), disturbance)
             self.assertLessEqual(connections, self.connections(), disturbance)
         self.running()[0].run(f"koi move default {next(name for name in 'abc' if name != web)}")
+        self.await_ok()
         database = self.master("default")
         self.power_off(database)
         eventually(self.serves, "the site works with the next master")
