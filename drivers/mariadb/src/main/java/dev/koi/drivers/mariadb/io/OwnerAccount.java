@@ -14,6 +14,7 @@ import dev.koi.drivers.mariadb.plan.OwnerAccounts;
 import dev.koi.drivers.mariadb.plan.OwnerAccounts.Account;
 import dev.koi.drivers.mariadb.plan.Sql;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 
@@ -27,17 +28,6 @@ public final class OwnerAccount implements OwnerCatalog {
   /** No connection is free, the account needs a certificate or a plugin, or this host is barred. */
   private static final List<Integer> INCONCLUSIVE =
       List.of(Connection.TOO_MANY_CONNECTIONS, 1203, 1226, 1045, 1251, 1698, 1129, 1130, 3159);
-
-  private static final String ACCOUNTS =
-      """
-      SELECT Host, User = '' AS is_anonymous, JSON_VALUE(Priv, '$.authentication_string') AS hash,
-          IFNULL(JSON_VALUE(Priv, '$.plugin'), '') IN ('', 'mysql_native_password')
-            AND NOT JSON_EXISTS(Priv, '$.auth_or') AS is_native,
-          IFNULL(JSON_VALUE(Priv, '$.account_locked') IN ('1', 'true')
-            OR JSON_VALUE(Priv, '$.password_last_changed') = '0', 0) AS is_blocked,
-          IFNULL(JSON_VALUE(Priv, '$.access'), 0) & 1 AS reads_all
-        FROM mysql.global_priv WHERE Host <> '' AND User IN ('', %s)\
-      """;
 
   private final Instance db;
   private final DeclaredDatabase declared;
@@ -60,7 +50,17 @@ public final class OwnerAccount implements OwnerCatalog {
   }
 
   private List<Row> accountRows(Connection session) {
-    return session.query(ACCOUNTS.formatted(owner()));
+    return session.query(
+        """
+        SELECT Host, User = '' AS is_anonymous, JSON_VALUE(Priv, '$.authentication_string') AS hash,
+            IFNULL(JSON_VALUE(Priv, '$.plugin'), '') IN ('', 'mysql_native_password')
+              AND NOT JSON_EXISTS(Priv, '$.auth_or') AS is_native,
+            IFNULL(JSON_VALUE(Priv, '$.account_locked') IN ('1', 'true')
+              OR JSON_VALUE(Priv, '$.password_last_changed') = '0', 0) AS is_blocked,
+            IFNULL(JSON_VALUE(Priv, '$.access'), 0) & 1 AS reads_all
+          FROM mysql.global_priv WHERE Host <> '' AND User IN ('', %s)\
+        """
+            .formatted(owner()));
   }
 
   private OwnerAccounts accounts(Connection session) {
@@ -211,7 +211,7 @@ public final class OwnerAccount implements OwnerCatalog {
           return Optional.of(
               code == NO_RIGHTS_IN_DATABASE
                   ? "it has no rights there"
-                  : String.valueOf(e.getCause().getMessage()));
+                  : String.valueOf(Objects.requireNonNull(e.getCause()).getMessage()));
         }
       }
     }
