@@ -3,6 +3,7 @@
 import contextlib
 import os
 import shutil
+import shlex
 import signal
 import subprocess
 from pathlib import Path
@@ -162,8 +163,9 @@ class BlockedSystemdTest(Suspendable):
         (self.folder / "cgroup").write_text(f"0::/{root.name}/init.scope\n")
         (self.folder / "syscall").write_text("running\n")
         mounts = "".join(f"mount --bind {name} /proc/1/{name} && " for name in ("cgroup", "syscall"))
+        guard = shlex.quote(str(self.binary))
         self.binary = self.script(
-            "run-guard", f"""exec unshare -m sh -c '{mounts}exec "$0" "$@"' {self.binary} "$@" """
+            "run-guard", f"""exec unshare -m sh -c '{mounts}exec "$0" "$@"' {guard} "$@" """
         )
         super().begin(*arguments)
 
