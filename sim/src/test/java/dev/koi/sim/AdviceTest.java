@@ -232,6 +232,9 @@ class AdviceTest {
                 "test/package/containers/slow_container_template.py", List.of("config rollback")),
             Map.entry("test/cluster/lifecycle_case.py", List.of("init", "join", "join-token")),
             Map.entry(
+                "test/package/manual/slow_manual_application.py",
+                List.of("database begin", "database url")),
+            Map.entry(
                 "test/cluster/store/slow_recovery.py",
                 List.of("backup", "restore", "rejoin", "force-new-cluster")),
             Map.entry(
