@@ -46,22 +46,22 @@
     <tests.skipUnits>${maven.test.skip}</tests.skipUnits>
     <tests.skipSimulations>${maven.test.skip}</tests.skipSimulations>
     <tests.reports>${project.build.directory}/surefire-reports</tests.reports>
-    <errorprone.version>2.50.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <avaje.version>3.11</avaje.version>
     <picocli.version>4.7.7</picocli.version>
-    <slf4j.version>2.0.17</slf4j.version>
-    <logback.version>1.5.18</logback.version>
-    <netty.version>4.2.21.Final</netty.version>
+    <slf4j.version>2.0.20</slf4j.version>
+    <logback.version>1.6.10</logback.version>
+    <netty.version>4.2.22.Final</netty.version>
     <prometheus.version>1.10.0</prometheus.version>
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
-    <jqwik.version>1.9.3</jqwik.version>
+    <jqwik.version>1.10.1</jqwik.version>
     <jazzer.version>0.30.0</jazzer.version>
-    <archunit.version>1.5.0</archunit.version>
-    <xz.version>1.10</xz.version>
+    <archunit.version>1.5.1</archunit.version>
+    <xz.version>1.13</xz.version>
   </properties>
 
   <dependencyManagement>
@@ -129,7 +129,7 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.6.1</version>
+          <groupId>org.apache.maven.plugins</groupId><artifactId>maven-surefire-plugin</artifactId><version>3.7.0</version>
           <configuration>
             <!-- Most tests are over before the second JIT compiler pays. -->
             <argLine>${tests.jvm} -XX:TieredStopAtLevel=1</argLine>
@@ -143,14 +143,24 @@
           </configuration>
         </plugin>
         <plugin>
-          <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>3.10.3</version>
-          <configuration><protocVersion>${protobuf.version}</protocVersion><liteOnly>true</liteOnly></configuration>
+          <groupId>io.github.ascopes</groupId><artifactId>protobuf-maven-plugin</artifactId><version>5.1.14</version>
+          <configuration><protoc>${protobuf.version}</protoc><liteOnly>true</liteOnly></configuration>
           <executions><execution><goals><goal>generate</goal></goals></execution></executions>
         </plugin>
-        <plugin><groupId>org.pitest</groupId><artifactId>pitest-maven</artifactId><version>1.30.0</version></plugin>
+        <plugin><groupId>org.pitest</groupId><artifactId>pitest-maven</artifactId><version>1.30.2</version></plugin>
       </plugins>
     </pluginManagement>
     <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId><artifactId>maven-enforcer-plugin</artifactId><version>3.8.0</version>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <goals><goal>enforce</goal></goals>
+            <configuration><rules><requireMavenVersion><version>3.10</version></requireMavenVersion></rules></configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <!-- Maven itself may run on 17: what compiles and tests is always a JDK 25. -->
         <groupId>org.apache.maven.plugins</groupId><artifactId>maven-toolchains-plugin</artifactId><version>3.3.0</version>

@@ -5,15 +5,15 @@
   <parent><groupId>dev.koi</groupId><artifactId>koi</artifactId><version>0.5.0</version></parent>
   <artifactId>etcd</artifactId>
   <name>koi etcd</name>
-  <description>The daemon's client of etcd. It has a class loader of its own, with other versions of Netty and Protobuf.</description>
+  <description>The daemon's client of etcd. It has a class loader of its own, since its Protobuf is not the daemon's Protobuf Lite.</description>
   <properties>
-    <jetcd.version>0.8.5</jetcd.version>
-    <grpc.version>1.70.0</grpc.version>
-    <netty.version>4.1.118.Final</netty.version>
+    <jetcd.version>0.8.7</jetcd.version>
+    <grpc.version>1.86.0</grpc.version>
   </properties>
   <dependencyManagement>
     <dependencies>
       <dependency><groupId>io.netty</groupId><artifactId>netty-bom</artifactId><version>${netty.version}</version><type>pom</type><scope>import</scope></dependency>
+      <dependency><groupId>com.google.protobuf</groupId><artifactId>protobuf-java</artifactId><version>${protobuf.version}</version></dependency>
     </dependencies>
   </dependencyManagement>
   <dependencies>

@@ -14,8 +14,8 @@ use_jdk_25() {
       /opt/java/* "${HOME:-/}"/.sdkman/candidates/java/* "${HOME:-/}"/.jdks/*; do
     if is_jdk_25 "$home"; then
       JAVA_HOME=$(readlink -f "$home")
-      # The libraries of Maven 3.8 use what a JDK 25 warns about. Not in .mvn/jvm.config: a Maven
-      # that runs on 17 reads it too and does not know the first flag.
+      # The libraries of Maven's plugins use what a JDK 25 warns about. Not in .mvn/jvm.config: a
+      # Maven that runs on 17 reads it too and does not know the first flag.
       MAVEN_OPTS="--sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED ${MAVEN_OPTS:-}"
       export JAVA_HOME MAVEN_OPTS
       return 0

@@ -9,7 +9,7 @@ runs:
         java-version: "25"
     - uses: actions/setup-node@v5
       with:
-        node-version: "22"
+        node-version: "26"
     - uses: mamba-org/setup-micromamba@v2
     # The checkout belongs to the runner's user, and the container runs as root.
     - run: git config --global --add safe.directory '*'

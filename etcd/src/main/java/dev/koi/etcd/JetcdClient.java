@@ -12,7 +12,9 @@ import dev.koi.node.port.Journal;
 import dev.koi.node.real.EtcdClient;
 import io.grpc.Deadline;
 import io.netty.channel.EventLoop;
-import io.netty.channel.nio.NioEventLoopGroup;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
 import io.netty.util.ResourceLeakDetector;
 import java.time.Duration;
 import java.util.Objects;
@@ -51,8 +53,9 @@ public final class JetcdClient implements EtcdClient {
     ResourceLeakDetector.setLevel(ResourceLeakDetector.Level.DISABLED);
   }
 
-  private final NioEventLoopGroup group =
-      new NioEventLoopGroup(1, new BackgroundThreads("koi-etcd"));
+  private final EventLoopGroup group =
+      new MultiThreadIoEventLoopGroup(
+          1, new BackgroundThreads("koi-etcd"), NioIoHandler.newFactory());
   private final EventLoop thread = group.next();
 
   /** For files and name servers. Its threads end when they are idle. */
@@ -116,12 +119,11 @@ public final class JetcdClient implements EtcdClient {
 
   @Override
   public void close() {
-    inSession(
-        current -> {
-          current.close();
-          blocking.shutdown();
-          Future<?> _ = group.shutdownGracefully(100, 1000, MILLISECONDS);
-        });
+    inSession(current -> {
+      current.close();
+      blocking.shutdown();
+      Future<?> _ = group.shutdownGracefully(100, 1000, MILLISECONDS);
+    });
     closed = true;
   }
 
@@ -162,18 +164,16 @@ public final class JetcdClient implements EtcdClient {
     }
     reading = true;
     EtcdConfig wanted = config;
-    blocking.execute(
-        () -> {
-          ClientSettings read = ClientSettings.read(wanted);
-          inSession(
-              _ -> {
-                reading = false;
-                use(read);
-                if (!wanted.equals(config)) {
-                  reread();
-                }
-              });
-        });
+    blocking.execute(() -> {
+      ClientSettings read = ClientSettings.read(wanted);
+      inSession(_ -> {
+        reading = false;
+        use(read);
+        if (!wanted.equals(config)) {
+          reread();
+        }
+      });
+    });
   }
 
   /** Files that cannot be used, as in the middle of a rotation, do not end a session that works. */

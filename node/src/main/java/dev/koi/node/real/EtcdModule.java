@@ -16,8 +16,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads the optional module {@code etcd}. Its Netty and Protobuf are other versions than the
- * daemon's, so its class loader sees only the JDK and koi's own classes.
+ * Loads the optional module {@code etcd}. Its Protobuf has the class names of the daemon's Protobuf
+ * Lite, so its class loader sees only the JDK and koi's own classes.
  */
 public final class EtcdModule {
 
