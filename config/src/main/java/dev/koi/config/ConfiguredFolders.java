@@ -66,16 +66,15 @@ final class ConfiguredFolders {
       contents.put(GroupName.DEFAULT, missing ? Content.MISSING : Content.SOMETHING);
     }
     walk.groups()
-        .forEach(
-            (name, section) -> {
-              GroupConfig group = configuration.groups().sections().get(name);
-              if (group == null || name.equals(GroupName.DEFAULT)) {
-                return;
-              }
-              boolean here =
-                  runner && (self == null ? group.runners().isEmpty() : group.spec().allows(self));
-              contents.put(name, here ? check(name, group, section) : Content.UNUSED);
-            });
+        .forEach((name, section) -> {
+          GroupConfig group = configuration.groups().sections().get(name);
+          if (group == null || name.equals(GroupName.DEFAULT)) {
+            return;
+          }
+          boolean here =
+              runner && (self == null ? group.runners().isEmpty() : group.spec().allows(self));
+          contents.put(name, here ? check(name, group, section) : Content.UNUSED);
+        });
     return contents;
   }
 
@@ -95,13 +94,12 @@ final class ConfiguredFolders {
             .filter(other -> !entries(other).isEmpty())
             .map(other -> other.getFileName().toString())
             .filter(other -> !Closest.differInDigitsOnly(other, name.text()))
-            .ifPresent(
-                other ->
-                    problems.warning(
-                        section.at(),
-                        "%s: %s does not exist; did you mean group %s? If not, create the folder"
-                            .formatted(start, folder, other),
-                        Suspicion.GROUP_SLIP));
+            .ifPresent(other ->
+                problems.warning(
+                    section.at(),
+                    "%s: %s does not exist; did you mean group %s? If not, create the folder"
+                        .formatted(start, folder, other),
+                    Suspicion.GROUP_SLIP));
       }
       return Content.MISSING;
     }

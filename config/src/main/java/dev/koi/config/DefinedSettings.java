@@ -106,11 +106,10 @@ public final class DefinedSettings {
       for (Entry entry : section.children()) {
         boolean replaced =
             other.children().stream()
-                .anyMatch(
-                    its ->
-                        entry.section()
-                            ? name(its).equals(name(entry))
-                            : its.key().equals(entry.key()) && !name(its).equals(name(entry)));
+                .anyMatch(its ->
+                    entry.section()
+                        ? name(its).equals(name(entry))
+                        : its.key().equals(entry.key()) && !name(its).equals(name(entry)));
         if (replaced && !isDefaultProfile(section, entry)) {
           String key = entry.section() ? name(entry) : entry.key();
           found.add(overlap(entry.at(), section.key() + "." + key));

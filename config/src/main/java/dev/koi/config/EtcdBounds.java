@@ -26,12 +26,11 @@ final class EtcdBounds {
     configuration
         .groups()
         .named()
-        .forEach(
-            (name, group) -> {
-              if (!group.leaseFromScript() && isDemoted(group.lease(), election)) {
-                demoted.add(name.text());
-              }
-            });
+        .forEach((name, group) -> {
+          if (!group.leaseFromScript() && isDemoted(group.lease(), election)) {
+            demoted.add(name.text());
+          }
+        });
     List<String> lines = new ArrayList<>();
     String pause =
         "etcd loses its leader: it confirms no lease for up to " + Durations.text(election);

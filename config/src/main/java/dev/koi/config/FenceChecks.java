@@ -62,17 +62,16 @@ final class FenceChecks {
     }
     sections
         .nodes()
-        .forEach(
-            (node, section) -> {
-              FenceAgent agent = agents.get(node);
-              if (agent != null && !ScsiFence.isAgent(agent.program())) {
-                problems.warning(
-                    section.at(),
-                    "fence.node.%s: other nodes have fence_scsi and %s has not, so it can neither"
-                            .formatted(node, node)
-                        + " write to their disks nor fence them");
-              }
-            });
+        .forEach((node, section) -> {
+          FenceAgent agent = agents.get(node);
+          if (agent != null && !ScsiFence.isAgent(agent.program())) {
+            problems.warning(
+                section.at(),
+                "fence.node.%s: other nodes have fence_scsi and %s has not, so it can neither"
+                        .formatted(node, node)
+                    + " write to their disks nor fence them");
+          }
+        });
   }
 
   private void checkCommand() {
@@ -86,16 +85,15 @@ final class FenceChecks {
         .map(word -> word.substring(word.lastIndexOf('/') + 1))
         .filter(name -> name.matches("fence_\\w+"))
         .findFirst()
-        .ifPresent(
-            name ->
-                unproven(
-                    written.valueAt(),
-                    "fence.command runs %s: a ClusterLabs agent ignores the node name that koi appends,"
-                            .formatted(name)
-                        + " fences the same machine whichever node has failed, and exits with 0."
-                        + " Write"
-                        + " fence { node NAME { agent %s ... } } for each node instead"
-                            .formatted(name)));
+        .ifPresent(name ->
+            unproven(
+                written.valueAt(),
+                "fence.command runs %s: a ClusterLabs agent ignores the node name that koi appends,"
+                        .formatted(name)
+                    + " fences the same machine whichever node has failed, and exits with 0."
+                    + " Write"
+                    + " fence { node NAME { agent %s ... } } for each node instead"
+                        .formatted(name)));
   }
 
   private void checkNode(NodeName node, Position at, Map<FenceAgent, NodeName> devices) {
@@ -208,15 +206,14 @@ final class FenceChecks {
     }
     sections
         .nodes()
-        .forEach(
-            (node, section) -> {
-              FenceAgent agent = agents.get(node);
-              String why = agent == null ? null : refusals.get(agent.program());
-              if (agent != null && why != null) {
-                String advice = ScsiFence.isAgent(agent.program()) ? "" : USE_ANOTHER;
-                refuse(section.at(), "fence.node." + node, why, advice);
-              }
-            });
+        .forEach((node, section) -> {
+          FenceAgent agent = agents.get(node);
+          String why = agent == null ? null : refusals.get(agent.program());
+          if (agent != null && why != null) {
+            String advice = ScsiFence.isAgent(agent.program()) ? "" : USE_ANOTHER;
+            refuse(section.at(), "fence.node." + node, why, advice);
+          }
+        });
   }
 
   private void refuse(Position at, String key, String why, String advice) {

@@ -148,20 +148,19 @@ final class FenceSections {
   /** Of each node that names an agent. */
   Map<NodeName, FenceAgent> agents() {
     Map<NodeName, FenceAgent> agents = new LinkedHashMap<>();
-    nodes.forEach(
-        (node, section) -> {
-          Map<String, String> values = new LinkedHashMap<>();
-          effective(section).forEach((name, parameter) -> values.put(name, parameter.value()));
-          String agent = values.remove(AGENT);
-          String action = values.remove(ACTION);
-          if (agent != null) {
-            String program = agent.startsWith("/") ? agent : AGENT_FOLDER + agent;
-            if (ScsiFence.isAgent(program)) {
-              values.putIfAbsent(ScsiFence.KEY, ScsiFence.derivedKey(node));
-            }
-            agents.put(node, new FenceAgent(program, action == null ? "off" : action, values));
-          }
-        });
+    nodes.forEach((node, section) -> {
+      Map<String, String> values = new LinkedHashMap<>();
+      effective(section).forEach((name, parameter) -> values.put(name, parameter.value()));
+      String agent = values.remove(AGENT);
+      String action = values.remove(ACTION);
+      if (agent != null) {
+        String program = agent.startsWith("/") ? agent : AGENT_FOLDER + agent;
+        if (ScsiFence.isAgent(program)) {
+          values.putIfAbsent(ScsiFence.KEY, ScsiFence.derivedKey(node));
+        }
+        agents.put(node, new FenceAgent(program, action == null ? "off" : action, values));
+      }
+    });
     return agents;
   }
 
@@ -178,16 +177,15 @@ final class FenceSections {
   private static void addRows(List<KeyRow> rows, String prefix, Section section) {
     section
         .parameters()
-        .forEach(
-            (name, p) ->
-                rows.add(
-                    new KeyRow(
-                        prefix + name,
-                        p.value(),
-                        p.at().file(),
-                        p.at().line(),
-                        "",
-                        FenceAgent.isSecret(name))));
+        .forEach((name, p) ->
+            rows.add(
+                new KeyRow(
+                    prefix + name,
+                    p.value(),
+                    p.at().file(),
+                    p.at().line(),
+                    "",
+                    FenceAgent.isSecret(name))));
   }
 
   /** Whether a full key name lies in one of these sections. */

@@ -23,25 +23,23 @@ final class GroupBounds {
     Map<String, List<GroupName>> byBounds = new LinkedHashMap<>();
     groups
         .sections()
-        .forEach(
-            (name, group) -> {
-              if (!name.equals(GroupName.DEFAULT)) {
-                byBounds.computeIfAbsent(bounds(group, election), _ -> new ArrayList<>()).add(name);
-              }
-            });
-    List<String> lines = new ArrayList<>();
-    byBounds.forEach(
-        (bounds, names) -> {
-          StringBuilder line = new StringBuilder(names.size() == 1 ? "group" : "groups");
-          for (GroupName name : names) {
-            if (line.length() + name.text().length() > WIDTH) {
-              lines.add(line.toString());
-              line = new StringBuilder("   ");
-            }
-            line.append(' ').append(name).append(name.equals(names.getLast()) ? ':' : ',');
+        .forEach((name, group) -> {
+          if (!name.equals(GroupName.DEFAULT)) {
+            byBounds.computeIfAbsent(bounds(group, election), _ -> new ArrayList<>()).add(name);
           }
-          lines.add(line + " " + bounds);
         });
+    List<String> lines = new ArrayList<>();
+    byBounds.forEach((bounds, names) -> {
+      StringBuilder line = new StringBuilder(names.size() == 1 ? "group" : "groups");
+      for (GroupName name : names) {
+        if (line.length() + name.text().length() > WIDTH) {
+          lines.add(line.toString());
+          line = new StringBuilder("   ");
+        }
+        line.append(' ').append(name).append(name.equals(names.getLast()) ? ':' : ',');
+      }
+      lines.add(line + " " + bounds);
+    });
     return lines;
   }
 

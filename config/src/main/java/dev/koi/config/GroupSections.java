@@ -25,15 +25,13 @@ final class GroupSections {
   /** The groups that this version can run, in the order of the files. It warns of the others. */
   Map<GroupName, GroupConfig> read(Map<GroupName, Walk.Group> sections) {
     Map<GroupName, GroupConfig> groups = new LinkedHashMap<>();
-    sections.forEach(
-        (name, section) -> {
-          Values keys = section.values();
-          boolean runs =
-              name.equals(GroupName.DEFAULT) ? isDeclared(keys) : isSupported(name, keys);
-          if (runs) {
-            groups.put(name, config(name, keys));
-          }
-        });
+    sections.forEach((name, section) -> {
+      Values keys = section.values();
+      boolean runs = name.equals(GroupName.DEFAULT) ? isDeclared(keys) : isSupported(name, keys);
+      if (runs) {
+        groups.put(name, config(name, keys));
+      }
+    });
     return groups;
   }
 

@@ -41,17 +41,15 @@ public record PeerSightings(
       PeersFile before, List<NodeName> voters, SortedMap<NodeName, Endpoint> joined) {
     Set<Endpoint> addresses = new LinkedHashSet<>();
     List<Endpoint> outdated = new ArrayList<>();
-    joined.forEach(
-        (node, address) -> {
-          boolean left =
-              before.outdated().contains(address)
-                  || (silent.contains(address) && heard.contains(node));
-          if (left && !answering.contains(address)) {
-            outdated.add(address);
-          } else {
-            addresses.add(address);
-          }
-        });
+    joined.forEach((node, address) -> {
+      boolean left =
+          before.outdated().contains(address) || (silent.contains(address) && heard.contains(node));
+      if (left && !answering.contains(address)) {
+        outdated.add(address);
+      } else {
+        addresses.add(address);
+      }
+    });
     boolean complete = heard.containsAll(voters);
     Stream.concat(
             before.addresses().stream()

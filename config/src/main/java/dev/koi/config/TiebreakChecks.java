@@ -59,13 +59,12 @@ final class TiebreakChecks {
     configuration
         .groups()
         .sections()
-        .forEach(
-            (name, group) -> {
-              String why = GatewayServices.refusal(group.leftovers());
-              if (why != null) {
-                problems.error(at, "group " + name + ": " + why + "; " + GatewayServices.ADVICE);
-              }
-            });
+        .forEach((name, group) -> {
+          String why = GatewayServices.refusal(group.leftovers());
+          if (why != null) {
+            problems.error(at, "group " + name + ": " + why + "; " + GatewayServices.ADVICE);
+          }
+        });
   }
 
   private void withStore(Configuration configuration, @Nullable NodeName self) {

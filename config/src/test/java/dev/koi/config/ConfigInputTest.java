@@ -116,11 +116,10 @@ class ConfigInputTest {
             "name \"db–1\"", "typographic dash (U+2013)",
             "name = a", "'=' is read as a word",
             "state_dir \"/fÃ¼r\"", "mixes encodings")
-        .forEach(
-            (line, cause) ->
-                assertThat(Loader.parse("f", "node {\n" + line + "\n}\n").problems())
-                    .as(line)
-                    .anyMatch(problem -> problem.line() == 2 && problem.text().contains(cause)));
+        .forEach((line, cause) ->
+            assertThat(Loader.parse("f", "node {\n" + line + "\n}\n").problems())
+                .as(line)
+                .anyMatch(problem -> problem.line() == 2 && problem.text().contains(cause)));
     assertThat(Loader.parse("f", ("; comment\n" + VALID).replace('\n', '\r')).problems())
         .anyMatch(problem -> problem.text().contains("carriage return"));
     assertThat(InfoText.parse("f", "a \"“x”\u00A0y\" ; “z”\nb Zürich\n").warnings()).isEmpty();

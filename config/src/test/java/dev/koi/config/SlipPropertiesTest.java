@@ -93,14 +93,13 @@ class SlipPropertiesTest {
       assertThat(next.groups().sections().keySet()).as(text).isEqualTo(groups.keySet());
       next.groups()
           .sections()
-          .forEach(
-              (name, group) -> {
-                GroupConfig was = requireNonNull(groups.get(name));
-                assertThat(Path.of(group.folder())).as(text).isEqualTo(Path.of(was.folder()));
-                assertThat(group.lease().kind()).as(text).isEqualTo(was.lease().kind());
-                assertThat(was.runners()).as(text).containsAll(group.runners());
-                assertThat(group.runners().isEmpty()).as(text).isEqualTo(was.runners().isEmpty());
-              });
+          .forEach((name, group) -> {
+            GroupConfig was = requireNonNull(groups.get(name));
+            assertThat(Path.of(group.folder())).as(text).isEqualTo(Path.of(was.folder()));
+            assertThat(group.lease().kind()).as(text).isEqualTo(was.lease().kind());
+            assertThat(was.runners()).as(text).containsAll(group.runners());
+            assertThat(group.runners().isEmpty()).as(text).isEqualTo(was.runners().isEmpty());
+          });
       assertThat(next.service().promoteTimeout().toMillis()).as(text).isGreaterThanOrEqualTo(100);
       assertThat(next.time().statusInterval().toMinutes()).as(text).isLessThan(11);
       assertThat(next.time().lease().soft().toMinutes()).as(text).isZero();

@@ -32,14 +32,13 @@ record ClientSettings(
     config
         .credentials()
         .files()
-        .forEach(
-            (key, file) -> {
-              try {
-                texts.put(file, EtcdConfig.Credentials.read(file));
-              } catch (IOException e) {
-                errors.put(file, key + ": " + Words.of(e));
-              }
-            });
+        .forEach((key, file) -> {
+          try {
+            texts.put(file, EtcdConfig.Credentials.read(file));
+          } catch (IOException e) {
+            errors.put(file, key + ": " + Words.of(e));
+          }
+        });
     boolean needsTrust = config.usesTls() && config.credentials().tlsCa() == null;
     try {
       return new ClientSettings(config, texts, errors, needsTrust ? SystemTrust.read() : null, "");

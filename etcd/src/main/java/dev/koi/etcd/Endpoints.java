@@ -68,12 +68,11 @@ final class Endpoints {
   /** Runs the task, perhaps several times, once a member is connected or all have failed. */
   void whenSettled(Runnable task) {
     for (Endpoint endpoint : all) {
-      endpoint.afterAttempt(
-          () -> {
-            if (endpoint.isConnected() || all.stream().allMatch(Endpoint::hasFailedToConnect)) {
-              task.run();
-            }
-          });
+      endpoint.afterAttempt(() -> {
+        if (endpoint.isConnected() || all.stream().allMatch(Endpoint::hasFailedToConnect)) {
+          task.run();
+        }
+      });
     }
   }
 

@@ -57,12 +57,9 @@ final class EtcdSession implements Session {
     reconnecting =
         thread.scheduleWithFixedDelay(
             endpoints::connect, RECONNECT_SECONDS, RECONNECT_SECONDS, SECONDS);
-    endpoints.whenSettled(
-        () ->
-            authenticator.withToken(
-                Deadline.after(FIRST_LOGIN_SECONDS, SECONDS),
-                _ -> settled.run(),
-                _ -> settled.run()));
+    endpoints.whenSettled(() ->
+        authenticator.withToken(
+            Deadline.after(FIRST_LOGIN_SECONDS, SECONDS), _ -> settled.run(), _ -> settled.run()));
   }
 
   private static @Nullable AuthenticateRequest login(ClientSettings settings)

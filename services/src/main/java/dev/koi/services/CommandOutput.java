@@ -81,12 +81,11 @@ public record CommandOutput(int exitCode, String out, String errors) {
 
   private static FutureTask<String> reader(InputStream stream) {
     FutureTask<String> task =
-        new FutureTask<>(
-            () -> {
-              try (stream) {
-                return new String(stream.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
-              }
-            });
+        new FutureTask<>(() -> {
+          try (stream) {
+            return new String(stream.readNBytes(MAX_BYTES), StandardCharsets.UTF_8);
+          }
+        });
     Thread.ofPlatform().daemon().name("koi-check-output").start(task);
     return task;
   }

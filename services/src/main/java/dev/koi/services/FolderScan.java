@@ -111,16 +111,15 @@ public final class FolderScan {
     services.stream()
         .filter(s -> s.conf().applies())
         .forEach(s -> confs.put(s.path().toString(), s.conf()));
-    services.replaceAll(
-        service -> {
-          if (!service.conf().applies()) {
-            return service;
-          }
-          Map<String, ServiceConf> others = new TreeMap<>(confs);
-          others.remove(service.path().toString());
-          return service.with(
-              service.conf().withErrors(ServiceConflicts.inGroup(service.conf(), others)));
-        });
+    services.replaceAll(service -> {
+      if (!service.conf().applies()) {
+        return service;
+      }
+      Map<String, ServiceConf> others = new TreeMap<>(confs);
+      others.remove(service.path().toString());
+      return service.with(
+          service.conf().withErrors(ServiceConflicts.inGroup(service.conf(), others)));
+    });
   }
 
   private static ServiceConf checkRole(ServiceConf conf, Map<Action, ScriptFile> scripts) {
@@ -294,17 +293,14 @@ public final class FolderScan {
             || options.role() == ServiceRole.MASTER;
     Action demotes = files.containsKey(Action.DEMOTE) ? Action.DEMOTE : Action.STOP;
     Map<Action, ScriptFile> scripts = new EnumMap<>(Action.class);
-    files.forEach(
-        (action, file) -> {
-          boolean kept =
-              file.executable()
-                  || (promotable && (action == Action.DEMOTE || action == Action.STOP));
-          if (kept) {
-            scripts.put(action, file);
-          }
-          report(
-              file, kept, promotable && action == demotes ? Impact.CANNOT_DEMOTE : Impact.DEGRADED);
-        });
+    files.forEach((action, file) -> {
+      boolean kept =
+          file.executable() || (promotable && (action == Action.DEMOTE || action == Action.STOP));
+      if (kept) {
+        scripts.put(action, file);
+      }
+      report(file, kept, promotable && action == demotes ? Impact.CANNOT_DEMOTE : Impact.DEGRADED);
+    });
     return scripts;
   }
 

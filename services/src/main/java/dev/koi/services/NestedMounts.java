@@ -50,16 +50,15 @@ public final class NestedMounts {
   public List<String> conflicts(GroupName group, List<Leftover> leftovers) {
     List<String> found = new ArrayList<>();
     for (Leftover own : leftovers) {
-      groups.forEach(
-          (other, theirs) -> {
-            for (Leftover their : other.equals(group) ? List.<Leftover>of() : theirs) {
-              if (own.isBelow(their)) {
-                found.add(describe(own, group, their, other));
-              } else if (their.isBelow(own)) {
-                found.add(describe(their, other, own, group));
-              }
-            }
-          });
+      groups.forEach((other, theirs) -> {
+        for (Leftover their : other.equals(group) ? List.<Leftover>of() : theirs) {
+          if (own.isBelow(their)) {
+            found.add(describe(own, group, their, other));
+          } else if (their.isBelow(own)) {
+            found.add(describe(their, other, own, group));
+          }
+        }
+      });
     }
     return found.stream().distinct().toList();
   }

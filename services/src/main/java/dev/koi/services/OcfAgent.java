@@ -157,12 +157,11 @@ record OcfAgent(
         errors.add("has no parameter '" + name + "'; " + hint);
       }
     }
-    parameters.forEach(
-        (name, parameter) -> {
-          if (parameter.required() && given.getOrDefault(name, "").isEmpty()) {
-            errors.add("needs the parameter '" + name + "': write params { " + name + " VALUE }");
-          }
-        });
+    parameters.forEach((name, parameter) -> {
+      if (parameter.required() && given.getOrDefault(name, "").isEmpty()) {
+        errors.add("needs the parameter '" + name + "': write params { " + name + " VALUE }");
+      }
+    });
     return errors;
   }
 }

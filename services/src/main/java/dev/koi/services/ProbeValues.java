@@ -121,8 +121,7 @@ final class ProbeValues {
     return Stream.of(DayOfWeek.values())
         .filter(day -> name.length() >= 3 && day.name().startsWith(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                ServiceValues.expected("daily, or days such as Sat,Sun or Mon-Fri", text.strip()));
+        .orElseThrow(() ->
+            ServiceValues.expected("daily, or days such as Sat,Sun or Mon-Fri", text.strip()));
   }
 }

@@ -108,13 +108,12 @@ final class ServiceConfParser {
 
   private List<Mistake> slips() {
     List<Mistake> slips = new ArrayList<>();
-    entries.forEach(
-        (key, entry) -> {
-          String slip = DurationSlips.find(key, String.valueOf(entry.value()));
-          if (slip != null) {
-            slips.add(new Mistake(entry.valueAt(), key + ": " + slip));
-          }
-        });
+    entries.forEach((key, entry) -> {
+      String slip = DurationSlips.find(key, String.valueOf(entry.value()));
+      if (slip != null) {
+        slips.add(new Mistake(entry.valueAt(), key + ": " + slip));
+      }
+    });
     return slips;
   }
 
@@ -168,14 +167,13 @@ final class ServiceConfParser {
       return new ServiceType.Scripts();
     }
     String word = chosen.orElse("script");
-    entries.forEach(
-        (key, entry) -> {
-          List<String> owners = ServiceKeys.named(key).orElseThrow().types();
-          if (!owners.isEmpty() && !owners.contains(word)) {
-            String needed = "'type " + String.join("' or 'type ", owners) + "'";
-            error(entry.at(), key + " needs " + needed + ", but the type is " + word);
-          }
-        });
+    entries.forEach((key, entry) -> {
+      List<String> owners = ServiceKeys.named(key).orElseThrow().types();
+      if (!owners.isEmpty() && !owners.contains(word)) {
+        String needed = "'type " + String.join("' or 'type ", owners) + "'";
+        error(entry.at(), key + " needs " + needed + ", but the type is " + word);
+      }
+    });
     Optional<? extends ServiceType> type =
         switch (word) {
           case "vip" -> vip();

@@ -45,14 +45,12 @@ public final class ServiceConflicts {
    */
   public static List<Mistake> inGroup(ServiceConf conf, Map<String, ServiceConf> others) {
     List<Mistake> errors = new ArrayList<>(sharedResources(conf, others));
-    others.forEach(
-        (name, other) -> {
-          if (conf.options().replication() != null && other.options().replication() != null) {
-            String text =
-                name + " is replicated too, and a group has at most one replicated service";
-            errors.add(conf.mistake("replicated", text + "; give one of them a group of its own"));
-          }
-        });
+    others.forEach((name, other) -> {
+      if (conf.options().replication() != null && other.options().replication() != null) {
+        String text = name + " is replicated too, and a group has at most one replicated service";
+        errors.add(conf.mistake("replicated", text + "; give one of them a group of its own"));
+      }
+    });
     errors.addAll(movingPoolers(conf, others.values()));
     int own = addressCount(conf);
     int all = own + others.values().stream().mapToInt(ServiceConflicts::addressCount).sum();
@@ -96,12 +94,11 @@ public final class ServiceConflicts {
   public static List<Mistake> sharedResources(ServiceConf conf, Map<String, ServiceConf> others) {
     List<Claim> own = claims(conf);
     List<Mistake> errors = new ArrayList<>();
-    others.forEach(
-        (name, other) -> {
-          Set<Claim> theirs = own.isEmpty() ? Set.of() : Set.copyOf(claims(other));
-          String text = name + " has it too, and it can belong to one service only";
-          own.stream().filter(theirs::contains).forEach(c -> errors.add(c.mistake(conf, text)));
-        });
+    others.forEach((name, other) -> {
+      Set<Claim> theirs = own.isEmpty() ? Set.of() : Set.copyOf(claims(other));
+      String text = name + " has it too, and it can belong to one service only";
+      own.stream().filter(theirs::contains).forEach(c -> errors.add(c.mistake(conf, text)));
+    });
     return errors;
   }
 

@@ -455,10 +455,9 @@ public final class ServiceKeys {
   static final ServiceKey<Map<String, String>> PARAMS =
       key("params", PARAMETERS, "The agent's parameters.")
           .onlyFor("ocf")
-          .digestedBy(
-              (o, digests) ->
-                  digests.addVariables(
-                      "params.", o.type() instanceof Ocf ocf ? ocf.params() : Map.of()));
+          .digestedBy((o, digests) ->
+              digests.addVariables(
+                  "params.", o.type() instanceof Ocf ocf ? ocf.params() : Map.of()));
 
   /** The keys in the order of the reference. A declaration must stand above this line. */
   static final List<ServiceKey<?>> ALL = List.copyOf(BY_NAME.values());

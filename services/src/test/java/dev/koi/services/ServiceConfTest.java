@@ -87,11 +87,10 @@ class ServiceConfTest {
             "febf::9", "it is a link-local address",
             "0.1.2.3", "0.0.0.0/8 is reserved",
             "::1:0:0:2", "::/64 is reserved")
-        .forEach(
-            (address, cause) ->
-                assertError(
-                    "type vip\naddress " + address,
-                    "f:2:9: address: " + address + " cannot be a virtual IP: " + cause));
+        .forEach((address, cause) ->
+            assertError(
+                "type vip\naddress " + address,
+                "f:2:9: address: " + address + " cannot be a virtual IP: " + cause));
     for (String address : List.of("169.254.0.9/16", "240.0.0.9", "fec0::9", "64:ff9b::9")) {
       good("type vip\naddress " + address);
     }

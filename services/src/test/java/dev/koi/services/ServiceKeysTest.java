@@ -62,11 +62,10 @@ class ServiceKeysTest {
     Map<String, String> rows = new LinkedHashMap<>();
     ServiceKeys.ALL.forEach(key -> rows.merge(heading(key), row(key), String::concat));
     StringBuilder text = new StringBuilder();
-    rows.forEach(
-        (heading, table) ->
-            text.append("\n## " + heading + "\n\n")
-                .append("| key | value | default | meaning |\n|---|---|---|---|\n")
-                .append(table));
+    rows.forEach((heading, table) ->
+        text.append("\n## " + heading + "\n\n")
+            .append("| key | value | default | meaning |\n|---|---|---|---|\n")
+            .append(table));
     return text.toString();
   }
 

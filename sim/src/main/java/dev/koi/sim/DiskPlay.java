@@ -36,10 +36,9 @@ final class DiskPlay implements Play {
   static Shape shape(Chance chance) {
     List<Shape.Machine> machines =
         Stream.of("a", "b", "c")
-            .map(
-                name ->
-                    new Shape.Machine(
-                        name, true, true, 0, chance.between(-Shape.MOST_DRIFT, Shape.MOST_DRIFT)))
+            .map(name ->
+                new Shape.Machine(
+                    name, true, true, 0, chance.between(-Shape.MOST_DRIFT, Shape.MOST_DRIFT)))
             .toList();
     Shape.Service service =
         new Shape.Service("s", null, false, EnumSet.allOf(Action.class), Shape.Carrier.PROMOTE);

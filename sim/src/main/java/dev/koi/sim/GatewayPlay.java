@@ -44,10 +44,9 @@ final class GatewayPlay implements Play {
   static Shape shape(Chance chance) {
     List<Shape.Machine> machines =
         Stream.of("a", "b")
-            .map(
-                name ->
-                    new Shape.Machine(
-                        name, true, true, 0, chance.between(-Shape.MOST_DRIFT, Shape.MOST_DRIFT)))
+            .map(name ->
+                new Shape.Machine(
+                    name, true, true, 0, chance.between(-Shape.MOST_DRIFT, Shape.MOST_DRIFT)))
             .toList();
     Set<Action> scripts = EnumSet.allOf(Action.class);
     List<Shape.Service> services =

@@ -135,17 +135,16 @@ final class RolloutOperator {
     int version = ++serial;
     SortedMap<GroupName, Files> groups = new TreeMap<>(current.groups());
     GroupName chosen = own.pick(List.copyOf(groups.keySet()));
-    groups.replaceAll(
-        (group, was) -> {
-          if (!group.equals(chosen) && was.flaw() == Flaw.NONE && own.once(0.5)) {
-            return was;
-          }
-          Flaw its = group.equals(chosen) ? flaw : Flaw.NONE;
-          boolean good = its == Flaw.NONE && was.flaw() == Flaw.NONE;
-          boolean restarts = good ? own.once(0.7) : its != Flaw.RELOAD || was.flaw() != Flaw.NONE;
-          return new Files(
-              restarts ? version : was.scripts(), version, was.hasOptional() ^ own.once(0.3), its);
-        });
+    groups.replaceAll((group, was) -> {
+      if (!group.equals(chosen) && was.flaw() == Flaw.NONE && own.once(0.5)) {
+        return was;
+      }
+      Flaw its = group.equals(chosen) ? flaw : Flaw.NONE;
+      boolean good = its == Flaw.NONE && was.flaw() == Flaw.NONE;
+      boolean restarts = good ? own.once(0.7) : its != Flaw.RELOAD || was.flaw() != Flaw.NONE;
+      return new Files(
+          restarts ? version : was.scripts(), version, was.hasOptional() ^ own.once(0.3), its);
+    });
     GroupLayout layout = current.layout();
     if (layout != null && own.once(0.3)) {
       layout = layout.with(RolloutShape.NAMED, RolloutShape.section(2, own));

@@ -198,9 +198,8 @@ final class RolloutPlay implements Play {
     Chance own = draws.fork();
     if (faults.strike("g", () -> "a command about the definition")) {
       boolean drills = scene.now() >= FIRST_FAULT && own.once(0.3);
-      client.readLog(
-          log ->
-              operator.run(drills ? operator.drill(log, own) : operator.draw(log, own), _ -> {}));
+      client.readLog(log ->
+          operator.run(drills ? operator.drill(log, own) : operator.draw(log, own), _ -> {}));
     }
     stage.after(draws.anyMillis(100, 8_000), () -> operate(during, draws));
   }

@@ -60,12 +60,10 @@ record SimDefinition(
         present
             .getFirst()
             .scripts()
-            .forEach(
-                (action, was) ->
-                    edited.put(
-                        action,
-                        new Script(
-                            was.path(), 1, was.inode() + scripts, "%02x".formatted(scripts))));
+            .forEach((action, was) ->
+                edited.put(
+                    action,
+                    new Script(was.path(), 1, was.inode() + scripts, "%02x".formatted(scripts))));
         present.set(0, present.getFirst().withScripts(edited));
       }
       return present;

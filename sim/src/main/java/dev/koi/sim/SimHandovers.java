@@ -86,16 +86,15 @@ final class SimHandovers implements Handovers {
   private static HandoverState withoutTrees(HandoverState s) {
     List<GroupSnapshot> groups =
         s.groups().stream()
-            .map(
-                g ->
-                    new GroupSnapshot(
-                        g.group(),
-                        g.folder(),
-                        g.lease(),
-                        g.services(),
-                        g.leftovers(),
-                        g.replica(),
-                        List.of()))
+            .map(g ->
+                new GroupSnapshot(
+                    g.group(),
+                    g.folder(),
+                    g.lease(),
+                    g.services(),
+                    g.leftovers(),
+                    g.replica(),
+                    List.of()))
             .toList();
     return new HandoverState(
         s.incarnation(),

@@ -133,12 +133,11 @@ final class SimScsiDisk {
         }
         String action = launch.command().get(name + 1);
         calls.add(node.name() + " " + action);
-        later.accept(
-            () -> {
-              if (boot == node.scripts().boots() && daemon.equals(daemons.get(node.name()))) {
-                node.tell(new Event.Ended(launch.id(), run(node, action, launch.environment())));
-              }
-            });
+        later.accept(() -> {
+          if (boot == node.scripts().boots() && daemon.equals(daemons.get(node.name()))) {
+            node.tell(new Event.Ended(launch.id(), run(node, action, launch.environment())));
+          }
+        });
       }
 
       @Override

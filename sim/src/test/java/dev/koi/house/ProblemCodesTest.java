@@ -88,11 +88,8 @@ class ProblemCodesTest {
       return Stream.of("\"", "]", " ").anyMatch(end -> sources.contains(code + end));
     }
     return CompiledClasses.ALL.get(ProblemKind.class).getField(code).getAccessesToSelf().stream()
-        .anyMatch(
-            use ->
-                !use.getOriginOwner()
-                    .getPackageName()
-                    .equals(LegacyProblems.class.getPackageName()));
+        .anyMatch(use ->
+            !use.getOriginOwner().getPackageName().equals(LegacyProblems.class.getPackageName()));
   }
 
   private static List<String> codes(Severity... severities) {

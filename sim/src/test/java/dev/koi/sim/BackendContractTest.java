@@ -96,10 +96,8 @@ class BackendContractTest {
           .containsExactly(6, 0, 6, 5, 0, 7);
       List<Long> racing =
           List.of("a", "b", "c").stream()
-              .map(
-                  n ->
-                      cluster.send(
-                          n, Request.ofStore(Command.KV_CAS, KvRequest.swap("race", 0, n))))
+              .map(n ->
+                  cluster.send(n, Request.ofStore(Command.KV_CAS, KvRequest.swap("race", 0, n))))
               .toList();
       assertThat(racing).map(sent -> cluster.await(sent).code()).containsExactlyInAnyOrder(0, 6, 6);
     }

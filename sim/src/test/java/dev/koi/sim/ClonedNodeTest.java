@@ -60,12 +60,11 @@ class ClonedNodeTest {
       assertThat(epoch(master)).as("seed " + seed).isEqualTo(epoch);
       assertThat(lab.duplicates(master))
           .isNotEmpty()
-          .allSatisfy(
-              problem -> {
-                assertThat(problem.text())
-                    .contains(lab.address(master), lab.address(sameAddress ? master : clone));
-                assertThat(problem.next()).contains("Stop koinode on the copy");
-              });
+          .allSatisfy(problem -> {
+            assertThat(problem.text())
+                .contains(lab.address(master), lab.address(sameAddress ? master : clone));
+            assertThat(problem.next()).contains("Stop koinode on the copy");
+          });
 
       clone.crash();
       lab.far.pass(Duration.ofSeconds(5));

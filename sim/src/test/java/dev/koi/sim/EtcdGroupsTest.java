@@ -68,11 +68,10 @@ class EtcdGroupsTest {
   }
 
   private void awaitMasters(String web, String mail, String db) {
-    site.await(
-        () ->
-            site.cluster.masters("web").equals(List.of(web))
-                && site.cluster.masters("mail").equals(List.of(mail))
-                && site.cluster.masters("db").equals(List.of(db)));
+    site.await(() ->
+        site.cluster.masters("web").equals(List.of(web))
+            && site.cluster.masters("mail").equals(List.of(mail))
+            && site.cluster.masters("db").equals(List.of(db)));
   }
 
   private long epoch(String group) {

@@ -71,19 +71,17 @@ class EtcdSnapshotTest {
     site.set("k", "live");
     site.etcd().stop(Cause.UNREACHABLE);
     Bytes empty = SnapshotCodec.encode(new Image(new Store(), Agreed.EMPTY));
-    restartElector(
-        ports -> {
-          var seed =
-              new Ledger.Seed(new UUID(1, 2), 1, empty, ports.clock().wall().plus(permitted));
-          Ledger restored =
-              new ForwardingLedger(requireNonNull(ports.ledger())) {
-                @Override
-                public EtcdStart etcd() {
-                  return new EtcdStart(null, false, seed);
-                }
-              };
-          return Exchanged.ledger(ports, restored).withEtcd(ports.etcd());
-        });
+    restartElector(ports -> {
+      var seed = new Ledger.Seed(new UUID(1, 2), 1, empty, ports.clock().wall().plus(permitted));
+      Ledger restored =
+          new ForwardingLedger(requireNonNull(ports.ledger())) {
+            @Override
+            public EtcdStart etcd() {
+              return new EtcdStart(null, false, seed);
+            }
+          };
+      return Exchanged.ledger(ports, restored).withEtcd(ports.etcd());
+    });
     site.world.pass(Duration.ofSeconds(10));
     site.etcd().start();
     site.world.pass(Duration.ofSeconds(3));

@@ -40,15 +40,14 @@ class FailoverReadinessTest {
   @Test
   void aStoreWhoseEntriesDoNotArriveIsDegradedUntilTheyDo() {
     Distance far = new Distance(1, true);
-    far.restart(
-        (_, ports) ->
-            with(
-                ports,
-                (to, datagram) -> {
-                  if (datagram.length <= largestDatagram || !far.addresses().contains(to)) {
-                    ports.datagrams().send(to, datagram);
-                  }
-                }));
+    far.restart((_, ports) ->
+        with(
+            ports,
+            (to, datagram) -> {
+              if (datagram.length <= largestDatagram || !far.addresses().contains(to)) {
+                ports.datagrams().send(to, datagram);
+              }
+            }));
     assertEverywhere(far, Verdict.OK);
     largestDatagram = 1_000;
     write(far, "x".repeat(2_000));
@@ -174,20 +173,19 @@ class FailoverReadinessTest {
 
   private Distance withStoreDisks() {
     Distance far = new Distance(1, true);
-    far.restart(
-        (node, ports) ->
-            Exchanged.ledger(
-                ports,
-                new ForwardingLedger(requireNonNull(ports.ledger())) {
-                  @Override
-                  public void persist(Persist persist) {
-                    if (broken.contains(node)) {
-                      heldWrites.add(() -> super.persist(persist));
-                    } else {
-                      super.persist(persist);
-                    }
-                  }
-                }));
+    far.restart((node, ports) ->
+        Exchanged.ledger(
+            ports,
+            new ForwardingLedger(requireNonNull(ports.ledger())) {
+              @Override
+              public void persist(Persist persist) {
+                if (broken.contains(node)) {
+                  heldWrites.add(() -> super.persist(persist));
+                } else {
+                  super.persist(persist);
+                }
+              }
+            }));
     return far;
   }
 

@@ -222,9 +222,8 @@ class GroupStatusTest {
     assertThat(summary.verdict()).isEqualTo(Verdict.OK);
     assertThat(summary.groups())
         .hasSize(10)
-        .allMatch(
-            group ->
-                group.phase() == Phase.PROMOTED && group.standbys() == 2 && group.since() != null)
+        .allMatch(group ->
+            group.phase() == Phase.PROMOTED && group.standbys() == 2 && group.since() != null)
         .allMatch(group -> group.candidates().isEmpty());
     assertThat(summary.nodes()).allMatch(node -> node.services().isEmpty());
     assertThat(cluster.status().nodes()).allMatch(node -> node.services().size() == 10);

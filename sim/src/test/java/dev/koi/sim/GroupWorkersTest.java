@@ -402,9 +402,8 @@ class GroupWorkersTest {
 
   private List<Scripts.Launch> launches(GroupName group, String action) {
     return launched.stream()
-        .filter(
-            l ->
-                group.text().equals(l.environment().get("KOI_GROUP")) && l.label().endsWith(action))
+        .filter(l ->
+            group.text().equals(l.environment().get("KOI_GROUP")) && l.label().endsWith(action))
         .toList();
   }
 

@@ -40,14 +40,13 @@ class HintsTest {
             Command.STOP, "`koi stop NODE --group web`",
             Command.PROMOTE, "`koi promote NODE --group web`",
             Command.DRAIN, "`koi move web NODE`")
-        .forEach(
-            (command, hint) -> {
-              Response answer = cluster.ask(Request.about(command, "web"));
-              assertThat(answer.refusal()).as(answer.message()).isEqualTo(Refusal.UNKNOWN_NODE);
-              assertThat(answer.message())
-                  .startsWith("no node web is known in this cluster: web is a group")
-                  .contains(hint);
-            });
+        .forEach((command, hint) -> {
+          Response answer = cluster.ask(Request.about(command, "web"));
+          assertThat(answer.refusal()).as(answer.message()).isEqualTo(Refusal.UNKNOWN_NODE);
+          assertThat(answer.message())
+              .startsWith("no node web is known in this cluster: web is a group")
+              .contains(hint);
+        });
     assertThat(cluster.ask(Request.about(Command.DRAIN, "x")).message())
         .isEqualTo("no node x is known in this cluster");
   }

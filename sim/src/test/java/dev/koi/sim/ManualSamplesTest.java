@@ -67,13 +67,11 @@ class ManualSamplesTest {
       String current =
           SAMPLE
               .matcher(text)
-              .replaceAll(
-                  sample -> {
-                    String output = requireNonNull(outputs.get(sample.group(2)), sample.group(2));
-                    boolean holds = withoutTimes(output).equals(withoutTimes(sample.group(3)));
-                    return Matcher.quoteReplacement(
-                        holds ? sample.group() : sample.group(1) + output);
-                  });
+              .replaceAll(sample -> {
+                String output = requireNonNull(outputs.get(sample.group(2)), sample.group(2));
+                boolean holds = withoutTimes(output).equals(withoutTimes(sample.group(3)));
+                return Matcher.quoteReplacement(holds ? sample.group() : sample.group(1) + output);
+              });
       if (Boolean.getBoolean("koi.rewrite") && !current.equals(text)) {
         Files.writeString(page, current);
       }
@@ -198,14 +196,13 @@ class ManualSamplesTest {
         Duration.ofDays(30).toMillis(),
         Stream.of(delays)
             .map(delay -> delay.split(" "))
-            .map(
-                words ->
-                    new DelaysView.Longest(
-                        words[0],
-                        words.length > 2 ? words[2] : "",
-                        Long.parseLong(words[1]) * 1000,
-                        words[0].equals("lease") ? 800_000 : 0,
-                        Duration.ofDays(12).toMillis()))
+            .map(words ->
+                new DelaysView.Longest(
+                    words[0],
+                    words.length > 2 ? words[2] : "",
+                    Long.parseLong(words[1]) * 1000,
+                    words[0].equals("lease") ? 800_000 : 0,
+                    Duration.ofDays(12).toMillis()))
             .toList());
   }
 

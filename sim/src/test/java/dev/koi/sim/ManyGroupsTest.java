@@ -54,10 +54,9 @@ class ManyGroupsTest {
   private GroupCluster cluster() {
     String sections =
         IntStream.range(0, GROUPS)
-            .mapToObj(
-                i ->
-                    "group group-%d {\nprofile normal\nrunners \"%c, %c\"\n}\n"
-                        .formatted(i, runner(i), runner(i + 1)))
+            .mapToObj(i ->
+                "group group-%d {\nprofile normal\nrunners \"%c, %c\"\n}\n"
+                    .formatted(i, runner(i), runner(i + 1)))
             .collect(Collectors.joining("", "cluster {\nelectors \"a, b, c\"\n}\n", ""));
     var services = List.of(Distance.service("s", null, Distance.ALL));
     Site site =

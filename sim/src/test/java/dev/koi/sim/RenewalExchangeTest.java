@@ -90,11 +90,10 @@ class RenewalExchangeTest {
 
     assertThat(tap.sent)
         .extracting(MessageTap.Sent::message)
-        .filteredOn(
-            message ->
-                message instanceof Message.Lease
-                    || (message instanceof Message.Heartbeat whole
-                        && whole.claim() instanceof Claim.Leading))
+        .filteredOn(message ->
+            message instanceof Message.Lease
+                || (message instanceof Message.Heartbeat whole
+                    && whole.claim() instanceof Claim.Leading))
         .first()
         .isInstanceOf(Message.Lease.class);
     assertThat(cluster.node("d").inspect().agreed().groups()).isEqualTo(groups);
@@ -152,11 +151,10 @@ class RenewalExchangeTest {
   private long heartbeatsOf(String node) {
     return tap.sent.stream()
         .filter(sent -> sent.from().equals(node))
-        .mapToLong(
-            sent ->
-                sent.message() instanceof Message.Heartbeat whole
-                    ? whole.pulse()
-                    : sent.message() instanceof Message.Pulse pulse ? pulse.pulse() : 0)
+        .mapToLong(sent ->
+            sent.message() instanceof Message.Heartbeat whole
+                ? whole.pulse()
+                : sent.message() instanceof Message.Pulse pulse ? pulse.pulse() : 0)
         .filter(number -> number != 0)
         .distinct()
         .count();

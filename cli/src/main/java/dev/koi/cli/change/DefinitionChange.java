@@ -715,13 +715,12 @@ public final class DefinitionChange {
     if (!answer.nodes().isEmpty()) {
       wanted.namedNodes().entrySet().stream()
           .filter(node -> !answer.nodes().contains(node.getKey()))
-          .forEach(
-              node ->
-                  report.warn(
-                      place(node.getValue())
-                          + "the cluster has no node "
-                          + node.getKey()
-                          + ", so its values are not used"));
+          .forEach(node ->
+              report.warn(
+                  place(node.getValue())
+                      + "the cluster has no node "
+                      + node.getKey()
+                      + ", so its values are not used"));
     }
     Upgrade upgrade = request.operation() == null ? null : request.operation().upgrade();
     if (upgrade != null && answer.upgrade() != null) {

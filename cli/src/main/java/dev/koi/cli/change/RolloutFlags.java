@@ -66,11 +66,8 @@ public final class RolloutFlags {
   /** For an operation that restarts no master; {@code checks}: it waits until nodes are healthy. */
   public static OptionDefinition[] ofOperation(boolean checks) {
     return ALL.stream()
-        .filter(
-            option ->
-                !option.equals(IN_PLACE)
-                    && !option.equals(SETTLE)
-                    && (checks || !option.equals(READY)))
+        .filter(option ->
+            !option.equals(IN_PLACE) && !option.equals(SETTLE) && (checks || !option.equals(READY)))
         .toArray(OptionDefinition[]::new);
   }
 
@@ -78,19 +75,17 @@ public final class RolloutFlags {
   public static OptionDefinition[] ofDrill() {
     return ALL.stream()
         .filter(option -> !option.equals(IN_PLACE))
-        .map(
-            option ->
-                option.equals(SETTLE)
-                    ? option.describedAs(
-                        "How long all nodes must be healthy between two failovers (default: 2s).")
-                    : option)
-        .map(
-            option ->
-                option.equals(READY)
-                    ? option.describedAs(
-                        "How long a failover, or the return of a node, may take (default: 2m, and"
-                            + " 15m with --fault fence).")
-                    : option)
+        .map(option ->
+            option.equals(SETTLE)
+                ? option.describedAs(
+                    "How long all nodes must be healthy between two failovers (default: 2s).")
+                : option)
+        .map(option ->
+            option.equals(READY)
+                ? option.describedAs(
+                    "How long a failover, or the return of a node, may take (default: 2m, and"
+                        + " 15m with --fault fence).")
+                : option)
         .toArray(OptionDefinition[]::new);
   }
 

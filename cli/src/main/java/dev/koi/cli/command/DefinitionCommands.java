@@ -146,19 +146,17 @@ final class DefinitionCommands {
         .arguments(
             Argument.text("REVISION", "")
                 .optional("Its number (default: the one before the current)."))
-        .validator(
-            line ->
-                line.words().stream().allMatch(word -> word.matches("[0-9]{1,18}"))
-                    ? null
-                    : "REVISION is a number of `koi config history`, not '" + line.first() + "'")
-        .action(
-            (line, world) ->
-                run(
-                    line,
-                    world,
-                    change ->
-                        change.rollback(
-                            line.words().isEmpty() ? null : Long.valueOf(line.words().getFirst()))))
+        .validator(line ->
+            line.words().stream().allMatch(word -> word.matches("[0-9]{1,18}"))
+                ? null
+                : "REVISION is a number of `koi config history`, not '" + line.first() + "'")
+        .action((line, world) ->
+            run(
+                line,
+                world,
+                change ->
+                    change.rollback(
+                        line.words().isEmpty() ? null : Long.valueOf(line.words().getFirst()))))
         .help(
             Purpose.FILES,
             "Rolls out an earlier revision of the cluster's definition. It gets a new number."
@@ -177,9 +175,8 @@ final class DefinitionCommands {
         .arguments(Argument.text("SERVICE", "A service's name, as 'koi tree' shows it."))
         .group("Its group, if several have a service of that name.")
         .options(SharedOptions.NODE.describedAs("Only on this node."))
-        .action(
-            (line, world) ->
-                run(line, world, change -> change.operate(operationOf(line, world, verb))));
+        .action((line, world) ->
+            run(line, world, change -> change.operate(operationOf(line, world, verb))));
   }
 
   private static Operation operationOf(Invocation line, World world, Operation.Verb verb) {

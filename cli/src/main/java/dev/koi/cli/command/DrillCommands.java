@@ -94,10 +94,9 @@ final class DrillCommands {
     return Stream.of(DrillFault.values())
         .filter(fault -> fault.word().equals(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "--fault: expected move, daemon, silence or fence, found '" + word + "'"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "--fault: expected move, daemon, silence or fence, found '" + word + "'"));
   }
 
   private static Drill.Scope scope(String word) {

@@ -58,9 +58,8 @@ final class EtcdRestore {
   private static String problems(StatusView status) {
     return status.problems().stream()
         .filter(problem -> problem.code().startsWith("ETCD_"))
-        .map(
-            problem ->
-                "\n" + problem.text() + (problem.next() == null ? "" : "\nnext: " + problem.next()))
+        .map(problem ->
+            "\n" + problem.text() + (problem.next() == null ? "" : "\nnext: " + problem.next()))
         .distinct()
         .collect(Collectors.joining());
   }

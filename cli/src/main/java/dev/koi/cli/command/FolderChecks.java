@@ -60,21 +60,20 @@ final class FolderChecks {
   List<Problem> run() {
     flatFolder();
     storeFolder();
-    named.forEach(
-        (name, group) -> {
-          String key = "group." + name + ".folder";
-          Path folder = Path.of(group.folder());
-          try {
-            if (group.type() == GroupSpec.Type.PACKAGE) {
-              lapseRules.addPackage(name);
-              controlScript(key, folder.resolve(name.text()));
-            } else if (services(name, key, folder) == 0) {
-              report(key, Severity.WARNING, folder + " has no services");
-            }
-          } catch (IOException e) {
-            unreadable(key, folder, e, "this node cannot run " + name);
-          }
-        });
+    named.forEach((name, group) -> {
+      String key = "group." + name + ".folder";
+      Path folder = Path.of(group.folder());
+      try {
+        if (group.type() == GroupSpec.Type.PACKAGE) {
+          lapseRules.addPackage(name);
+          controlScript(key, folder.resolve(name.text()));
+        } else if (services(name, key, folder) == 0) {
+          report(key, Severity.WARNING, folder + " has no services");
+        }
+      } catch (IOException e) {
+        unreadable(key, folder, e, "this node cannot run " + name);
+      }
+    });
     return List.copyOf(problems);
   }
 

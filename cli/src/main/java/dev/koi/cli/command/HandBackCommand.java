@@ -77,10 +77,9 @@ final class HandBackCommand implements Callable<Integer>, Documented {
     if (plan.state() == ChangeAnswer.State.REFUSED) {
       return report.refused(
           plan.errors().stream()
-              .map(
-                  note ->
-                      (note.nodes().isEmpty() ? "" : "on " + String.join(", ", note.nodes()) + ": ")
-                          + note.text())
+              .map(note ->
+                  (note.nodes().isEmpty() ? "" : "on " + String.join(", ", note.nodes()) + ": ")
+                      + note.text())
               .toList());
     }
     if (plan.state() == ChangeAnswer.State.UNCHANGED) {

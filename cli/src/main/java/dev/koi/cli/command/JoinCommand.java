@@ -404,9 +404,8 @@ final class JoinCommand implements Callable<Integer>, Documented {
         new InitOptions.Named(grant.electors()),
         secret,
         Profile.named(grant.profile())
-            .orElseThrow(
-                () ->
-                    new IOException("unknown profile " + grant.profile() + "; upgrade this node")),
+            .orElseThrow(() ->
+                new IOException("unknown profile " + grant.profile() + "; upgrade this node")),
         folders,
         false,
         null,

@@ -97,11 +97,10 @@ final class NodeCommands {
             .arguments(Argument.NODE)
             .group(ONE_GROUP)
             .validator(NodeCommands::checkReason)
-            .confirm(
-                line ->
-                    "is "
-                        + line.node()
-                        + " down for certain, and what it ran with it? If not: two masters.")
+            .confirm(line ->
+                "is "
+                    + line.node()
+                    + " down for certain, and what it ran with it? If not: two masters.")
             .help(
                 Purpose.NODE,
                 "Confirms that a node is permanently down. Use it for a destroyed, wiped or stolen"
@@ -117,16 +116,14 @@ final class NodeCommands {
     return order(command)
         .arguments(Argument.NODE.optional())
         .options(ZONE)
-        .validator(
-            line ->
-                line.node() == null && !line.options().has(ZONE)
-                    ? Invocation.missing("NODE", line.definition())
-                    : null)
-        .request(
-            line ->
-                line.options().has(ZONE)
-                    ? line.zoneRequest(line.options().values(ZONE).getLast(), null)
-                    : line.request());
+        .validator(line ->
+            line.node() == null && !line.options().has(ZONE)
+                ? Invocation.missing("NODE", line.definition())
+                : null)
+        .request(line ->
+            line.options().has(ZONE)
+                ? line.zoneRequest(line.options().values(ZONE).getLast(), null)
+                : line.request());
   }
 
   private static boolean isOn(@Nullable String word) {

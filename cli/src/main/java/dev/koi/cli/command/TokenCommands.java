@@ -164,10 +164,9 @@ final class TokenCommands {
               : Durations.parse(expires).filter(_ -> !expires.matches("[0-9]+"));
       return parsed
           .filter(time -> time.isPositive() && time.compareTo(LONGEST) <= 0)
-          .orElseThrow(
-              () ->
-                  new IllegalArgumentException(
-                      "--expires is a time such as 12h or 90d, at most 3650d"));
+          .orElseThrow(() ->
+              new IllegalArgumentException(
+                  "--expires is a time such as 12h or 90d, at most 3650d"));
     }
 
     private static String randomHex(int bytes) {

@@ -55,21 +55,18 @@ final class DefinitionText {
     Map<String, Map<String, List<String>>> byNode = new LinkedHashMap<>();
     service
         .byNode()
-        .forEach(
-            (node, content) ->
-                byNode.put(node, entries(content, commandsFile(group, service, node))));
+        .forEach((node, content) ->
+            byNode.put(node, entries(content, commandsFile(group, service, node))));
     Map<String, List<String>> common = new LinkedHashMap<>(byNode.values().iterator().next());
     byNode.values().forEach(own -> common.entrySet().retainAll(own.entrySet()));
     List<String> body = new ArrayList<>(List.of("priority " + service.purpose().priority()));
     common.values().forEach(body::addAll);
-    byNode.forEach(
-        (node, own) -> {
-          own.keySet().removeAll(common.keySet());
-          if (!own.isEmpty()) {
-            body.addAll(
-                section("node " + node, own.values().stream().flatMap(List::stream).toList()));
-          }
-        });
+    byNode.forEach((node, own) -> {
+      own.keySet().removeAll(common.keySet());
+      if (!own.isEmpty()) {
+        body.addAll(section("node " + node, own.values().stream().flatMap(List::stream).toList()));
+      }
+    });
     return section("service " + service.name(), body);
   }
 

@@ -30,11 +30,10 @@ public final class ReportText {
           .forEach(each -> byText.computeIfAbsent(each.text(), _ -> new ArrayList<>()).add(each));
       if (!byText.isEmpty()) {
         text.append(kind.heading()).append(":\n");
-        byText.forEach(
-            (why, same) -> {
-              same.forEach(each -> text.append("  " + lines(each) + ": " + each.subject() + "\n"));
-              text.append("      ").append(why).append('\n');
-            });
+        byText.forEach((why, same) -> {
+          same.forEach(each -> text.append("  " + lines(each) + ": " + each.subject() + "\n"));
+          text.append("      ").append(why).append('\n');
+        });
         text.append('\n');
       }
     }

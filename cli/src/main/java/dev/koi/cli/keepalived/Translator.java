@@ -57,12 +57,10 @@ public final class Translator {
     List<NodeGroup> left = new ArrayList<>(own);
     left.removeIf(each -> join(each, NodeGroup::sharesAddressWith));
     left.removeIf(each -> join(each, (a, b) -> a.hasRouterIdsOf(b) && a.name().equals(b.name())));
-    left.removeIf(
-        each ->
-            join(
-                each,
-                (a, b) ->
-                    a.hasRouterIdsOf(b) && a.addresses().isEmpty() == b.addresses().isEmpty()));
+    left.removeIf(each ->
+        join(
+            each,
+            (a, b) -> a.hasRouterIdsOf(b) && a.addresses().isEmpty() == b.addresses().isEmpty()));
     left.forEach(each -> matched.add(new ArrayList<>(List.of(each))));
   }
 

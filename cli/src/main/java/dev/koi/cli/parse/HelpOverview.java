@@ -44,9 +44,8 @@ final class HelpOverview {
       List<String> names =
           help.commandSpec().subcommands().values().stream()
               .map(CommandLine::getCommandSpec)
-              .filter(
-                  spec ->
-                      spec.userObject() instanceof Documented d && d.page().purpose() == purpose)
+              .filter(spec ->
+                  spec.userObject() instanceof Documented d && d.page().purpose() == purpose)
               .map(CommandSpec::name)
               .filter(name -> !DAILY.contains(name))
               .toList();

@@ -83,16 +83,14 @@ public final class PicocliModel {
     CommandLine named = commandLine(words::contains, words);
     CommandLine.IExecutionStrategy execution = named.getExecutionStrategy();
     return named
-        .setParameterExceptionHandler(
-            (e, _) ->
-                e.getCommandLine().getParent() == null
-                    ? withAllCommands.getAsInt()
-                    : Complaint.print(e))
-        .setExecutionStrategy(
-            parsed ->
-                parsed.hasSubcommand() && !parsed.isUsageHelpRequested()
-                    ? execution.execute(parsed)
-                    : withAllCommands.getAsInt())
+        .setParameterExceptionHandler((e, _) ->
+            e.getCommandLine().getParent() == null
+                ? withAllCommands.getAsInt()
+                : Complaint.print(e))
+        .setExecutionStrategy(parsed ->
+            parsed.hasSubcommand() && !parsed.isUsageHelpRequested()
+                ? execution.execute(parsed)
+                : withAllCommands.getAsInt())
         .execute(arguments);
   }
 

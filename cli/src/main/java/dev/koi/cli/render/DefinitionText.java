@@ -46,18 +46,14 @@ public final class DefinitionText {
   public static String plan(List<Step> steps, List<String> interruptions, Look look) {
     StringBuilder out = new StringBuilder();
     Table table = new Table(List.of("NODE", "GROUP", "STEP")).foldingTheLast();
-    steps.forEach(
-        step ->
-            table.row(
-                List.of(
-                    Cell.of(step.node()), Cell.of(orDash(step.group())), Cell.of(step.action()))));
+    steps.forEach(step ->
+        table.row(
+            List.of(Cell.of(step.node()), Cell.of(orDash(step.group())), Cell.of(step.action()))));
     if (!table.isEmpty()) {
       table.appendTo(out, look);
     }
-    interruptions.forEach(
-        text ->
-            out.append(Ink.DOUBTFUL.paint("Interrupts: " + Words.oneLine(text), look))
-                .append('\n'));
+    interruptions.forEach(text ->
+        out.append(Ink.DOUBTFUL.paint("Interrupts: " + Words.oneLine(text), look)).append('\n'));
     return out.isEmpty() ? "" : out.append('\n').toString();
   }
 

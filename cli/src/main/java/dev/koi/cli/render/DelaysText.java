@@ -63,21 +63,20 @@ public final class DelaysText {
                 "ROUND TRIP",
                 "SILENCE",
                 "RENEWAL"));
-    nodes.forEach(
-        (node, view) -> {
-          List<Cell> cells =
-              new ArrayList<>(List.of(Cell.of(node), Cell.of(Ages.text(view.spanMillis()))));
-          for (Delay.Kind kind : COLUMNS) {
-            cells.add(
-                Cell.of(
-                    view.longest().stream()
-                        .filter(each -> each.kind().equals(kind.word()))
-                        .findFirst()
-                        .map(each -> Ages.micros(each.micros()))
-                        .orElse("-")));
-          }
-          table.row(cells);
-        });
+    nodes.forEach((node, view) -> {
+      List<Cell> cells =
+          new ArrayList<>(List.of(Cell.of(node), Cell.of(Ages.text(view.spanMillis()))));
+      for (Delay.Kind kind : COLUMNS) {
+        cells.add(
+            Cell.of(
+                view.longest().stream()
+                    .filter(each -> each.kind().equals(kind.word()))
+                    .findFirst()
+                    .map(each -> Ages.micros(each.micros()))
+                    .orElse("-")));
+      }
+      table.row(cells);
+    });
     return table;
   }
 

@@ -120,12 +120,11 @@ public final class GroupsText {
     if (group.replication() != null) {
       facts.put("replicas", ReplicasText.summary(group.replication()));
     }
-    facts.forEach(
-        (key, value) ->
-            out.append(key)
-                .repeat(' ', VALUE_COLUMN - key.length())
-                .append(Words.foldBehind(VALUE_COLUMN, Words.oneLine(value), look.width()))
-                .append('\n'));
+    facts.forEach((key, value) ->
+        out.append(key)
+            .repeat(' ', VALUE_COLUMN - key.length())
+            .append(Words.foldBehind(VALUE_COLUMN, Words.oneLine(value), look.width()))
+            .append('\n'));
   }
 
   private static void nodes(GroupsView.Entry entry, StringBuilder out, Look look) {

@@ -27,9 +27,8 @@ public final class ProgressText {
   public static List<String> lines(StatusView view, @Nullable String only, Duration waited) {
     List<StatusView.Node> nodes =
         view.nodes().stream()
-            .filter(
-                node ->
-                    only == null || node.name().equals(only) || node.id().equalsIgnoreCase(only))
+            .filter(node ->
+                only == null || node.name().equals(only) || node.id().equalsIgnoreCase(only))
             .toList();
     List<String> lines = new ArrayList<>();
     nodes.forEach(node -> scripts(node, lines));
@@ -71,11 +70,10 @@ public final class ProgressText {
             && view.problems().stream().anyMatch(each -> each.is(ProblemKind.MOVE_WAITING));
     return view.problems().stream()
         .filter(each -> !each.is(ProblemKind.DEMOTION_RUNNING)) // The script has a line already.
-        .filter(
-            each ->
-                each.is(ProblemKind.MOVE_WAITING)
-                    || each.is(ProblemKind.PROMOTION_SLOW)
-                    || (!moves && (!each.notice() || isAboutAwaitedScript(each, view))))
+        .filter(each ->
+            each.is(ProblemKind.MOVE_WAITING)
+                || each.is(ProblemKind.PROMOTION_SLOW)
+                || (!moves && (!each.notice() || isAboutAwaitedScript(each, view))))
         .toList();
   }
 

@@ -24,11 +24,8 @@ record DataLossWarning(String text, boolean avoidable) {
     ReplicationView.Node target =
         replicas.stream()
             .filter(node -> !node.state().equals("not-heard"))
-            .filter(
-                node ->
-                    named == null
-                        ? Objects.equals(node.losesLeast(), true)
-                        : node.node().equals(named))
+            .filter(node ->
+                named == null ? Objects.equals(node.losesLeast(), true) : node.node().equals(named))
             .findFirst()
             .orElse(null);
     if (target == null || List.of("master", "promoting", "no-service").contains(target.state())) {

@@ -28,20 +28,16 @@ public record FailureOutput(RequestSender sender) {
   public String ofProblems(StatusView status) {
     StringBuilder text = new StringBuilder();
     status.problems().stream()
-        .filter(
-            each ->
-                each.is(ProblemKind.SERVICE_FAILED)
-                    && each.node() != null
-                    && !each.groups().isEmpty())
+        .filter(each ->
+            each.is(ProblemKind.SERVICE_FAILED) && each.node() != null && !each.groups().isEmpty())
         .limit(MAX_QUOTES)
-        .forEach(
-            each ->
-                text.append(
-                    quote(
-                        Map.of(
-                            String.valueOf(each.node()),
-                            new LogQuery(
-                                each.groups().getFirst(), each.service(), LINES, 0, 0, true)))));
+        .forEach(each ->
+            text.append(
+                quote(
+                    Map.of(
+                        String.valueOf(each.node()),
+                        new LogQuery(
+                            each.groups().getFirst(), each.service(), LINES, 0, 0, true)))));
     return text.isEmpty() ? "" : text + "\n";
   }
 
@@ -76,15 +72,12 @@ public record FailureOutput(RequestSender sender) {
     StringBuilder text = new StringBuilder();
     new LogClient(sender)
         .ask(queries, TIMEOUT)
-        .forEach(
-            (node, answer) -> {
-              List<LogsView.Line> lines = LogClient.view(answer).lines();
-              text.append(lines.isEmpty() ? "" : "\nLast output on " + node + ":");
-              lines.forEach(
-                  line ->
-                      text.append("\n  ")
-                          .append(LogsText.escaped(line.source() + ": " + line.text())));
-            });
+        .forEach((node, answer) -> {
+          List<LogsView.Line> lines = LogClient.view(answer).lines();
+          text.append(lines.isEmpty() ? "" : "\nLast output on " + node + ":");
+          lines.forEach(line ->
+              text.append("\n  ").append(LogsText.escaped(line.source() + ": " + line.text())));
+        });
     return text.toString();
   }
 }

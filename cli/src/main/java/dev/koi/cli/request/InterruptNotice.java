@@ -9,13 +9,12 @@ public final class InterruptNotice implements AutoCloseable {
 
   public InterruptNotice(World world, String text) {
     Thread hook =
-        new Thread(
-            () -> {
-              if (!closed) {
-                world.err().println("\n" + text);
-                world.err().flush();
-              }
-            });
+        new Thread(() -> {
+          if (!closed) {
+            world.err().println("\n" + text);
+            world.err().flush();
+          }
+        });
     Runtime.getRuntime().addShutdownHook(hook);
   }
 

@@ -23,13 +23,12 @@ record LogClient(RequestSender sender) {
   Map<String, Response> ask(Map<String, LogQuery> queries, Duration limit) {
     Map<String, CompletableFuture<Response>> tasks = new LinkedHashMap<>();
     try (ExecutorService threads = Executors.newFixedThreadPool(MAX_AT_ONCE)) {
-      queries.forEach(
-          (node, query) -> {
-            Request request =
-                Request.about(Command.LOGS, node)
-                    .with(DefinitionJson.write(LogQuery.class, query), limit);
-            tasks.put(node, CompletableFuture.supplyAsync(() -> sender.answer(request), threads));
-          });
+      queries.forEach((node, query) -> {
+        Request request =
+            Request.about(Command.LOGS, node)
+                .with(DefinitionJson.write(LogQuery.class, query), limit);
+        tasks.put(node, CompletableFuture.supplyAsync(() -> sender.answer(request), threads));
+      });
     }
     Map<String, Response> answers = new LinkedHashMap<>();
     tasks.forEach((node, task) -> answers.put(node, task.join()));

@@ -138,16 +138,15 @@ public final class Logs {
             .anyMatch(selection::covers);
     return status.nodes().stream()
         .filter(StatusView.Node::runner)
-        .filter(
-            node ->
-                all
-                    || master == null
-                    || !installed
-                    || cursors.containsKey(node.name())
-                    || node.name().equals(master)
-                    || hasFailedAsMaster(status, node, group)
-                    || node.services().stream()
-                        .anyMatch(each -> selection.covers(each) && each.failed()))
+        .filter(node ->
+            all
+                || master == null
+                || !installed
+                || cursors.containsKey(node.name())
+                || node.name().equals(master)
+                || hasFailedAsMaster(status, node, group)
+                || node.services().stream()
+                    .anyMatch(each -> selection.covers(each) && each.failed()))
         .toList();
   }
 

@@ -57,13 +57,12 @@ public final class NodeSampler {
   /** Of the nodes that have described theirs. */
   public SortedMap<String, NodeSetup> setups() {
     SortedMap<String, NodeSetup> setups = new TreeMap<>();
-    samples.forEach(
-        (node, own) -> {
-          NodeFacts.Measurement measured = own.getLast().facts().measurement();
-          if (measured != null && measured.setup() != null) {
-            setups.put(node, measured.setup());
-          }
-        });
+    samples.forEach((node, own) -> {
+      NodeFacts.Measurement measured = own.getLast().facts().measurement();
+      if (measured != null && measured.setup() != null) {
+        setups.put(node, measured.setup());
+      }
+    });
     return setups;
   }
 

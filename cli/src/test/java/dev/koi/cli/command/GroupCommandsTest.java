@@ -103,12 +103,11 @@ class GroupCommandsTest {
             "maintenance off --for 2h", "--for is for maintenance on",
             "maintenance on --node b --for soon", "--for is a time of up to a year",
             "group show a/b", "not a group's name")
-        .forEach(
-            (line, sentence) -> {
-              Run run = koi(line);
-              assertThat(run.err()).as(line).contains(sentence).hasLineCount(1);
-              assertThat(run.code()).as(line).isEqualTo(ExitCode.USAGE);
-            });
+        .forEach((line, sentence) -> {
+          Run run = koi(line);
+          assertThat(run.err()).as(line).contains(sentence).hasLineCount(1);
+          assertThat(run.code()).as(line).isEqualTo(ExitCode.USAGE);
+        });
   }
 
   @Test

@@ -145,9 +145,8 @@ class RecordedCommandsTest {
               .add(name(command));
         }
         text.append("$ koi ").append(form).append('\n');
-        commandsByEffect.forEach(
-            (effect, names) ->
-                text.append("  " + String.join(", ", names) + "\n    " + effect + "\n"));
+        commandsByEffect.forEach((effect, names) ->
+            text.append("  " + String.join(", ", names) + "\n    " + effect + "\n"));
       }
     }
     check("options.txt", text.toString());

@@ -66,9 +66,8 @@ class EquivalenceTest {
     long line = text.substring(0, text.lastIndexOf(marker) + 1).lines().count();
     assertTrue(
         translation.findings().stream()
-            .anyMatch(
-                f ->
-                    f.kind() == kind && f.place().line() == line && f.text().contains(explanation)),
+            .anyMatch(f ->
+                f.kind() == kind && f.place().line() == line && f.text().contains(explanation)),
         marker + " is not listed in:\n" + ReportText.complete(translation.findings()));
   }
 

@@ -247,14 +247,13 @@ class TranslatorTest {
             "a.conf:5: a double quote",
             "global_defs { }",
             "has no vrrp_instance")
-        .forEach(
-            (text, cause) -> {
-              String message =
-                  String.valueOf(
-                      assertThrows(ImportException.class, () -> translate(text)).getMessage());
-              assertHas(message, cause);
-              assertFalse(message.contains("hunter22"), message);
-            });
+        .forEach((text, cause) -> {
+          String message =
+              String.valueOf(
+                  assertThrows(ImportException.class, () -> translate(text)).getMessage());
+          assertHas(message, cause);
+          assertFalse(message.contains("hunter22"), message);
+        });
   }
 
   @Test

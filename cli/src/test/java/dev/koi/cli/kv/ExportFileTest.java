@@ -45,10 +45,9 @@ class ExportFileTest {
             "a non-breaking space",
             "b=1",
             "a JSON object expected, such as {\"key\"")
-        .forEach(
-            (line, cause) ->
-                assertThatThrownBy(() -> read((ONE + "\n" + line).getBytes(UTF_8)))
-                    .hasMessageStartingWith("f, line 2: " + cause));
+        .forEach((line, cause) ->
+            assertThatThrownBy(() -> read((ONE + "\n" + line).getBytes(UTF_8)))
+                .hasMessageStartingWith("f, line 2: " + cause));
     assertThatThrownBy(() -> read(("\n" + ONE).getBytes(ISO_8859_1)))
         .hasMessageStartingWith("f, line 2: the text is not UTF-8");
   }

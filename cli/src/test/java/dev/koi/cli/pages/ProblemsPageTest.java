@@ -23,14 +23,13 @@ class ProblemsPageTest {
     assertThat(old).contains(MARK);
     StringBuilder page = new StringBuilder(old.substring(0, old.indexOf(MARK)) + MARK);
     ProblemCatalog.byOrigin()
-        .forEach(
-            (origin, problems) -> {
-              page.append("\n## " + origin + "\n\n");
-              page.append("| code | severity | meaning | what to do |\n|---|---|---|---|\n");
-              problems.stream()
-                  .sorted(Comparator.comparing(ProblemDescription::code))
-                  .forEach(each -> page.append(row(each)));
-            });
+        .forEach((origin, problems) -> {
+          page.append("\n## " + origin + "\n\n");
+          page.append("| code | severity | meaning | what to do |\n|---|---|---|---|\n");
+          problems.stream()
+              .sorted(Comparator.comparing(ProblemDescription::code))
+              .forEach(each -> page.append(row(each)));
+        });
     if (Boolean.getBoolean("koi.rewrite")) {
       Files.writeString(PAGE, page);
     }

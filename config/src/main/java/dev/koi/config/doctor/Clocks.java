@@ -29,35 +29,33 @@ final class Clocks {
   static SortedMap<String, ClockError> compare(Map<String, List<Sample>> samples) {
     SortedMap<String, Estimate> offsets = new TreeMap<>();
     SortedMap<String, Estimate> rates = new TreeMap<>();
-    samples.forEach(
-        (node, own) -> {
-          Sample best = own.stream().min(Comparator.comparingLong(Sample::margin)).orElseThrow();
-          offsets.put(node, new Estimate(best.facts().wallMicros() - best.middle(), best.margin()));
-          for (Sample early : own) {
-            for (Sample late : own) {
-              long span = late.middle() - early.middle();
-              if (span > 0) {
-                long gained = late.facts().rawMicros() - early.facts().rawMicros() - span;
-                Estimate rate =
-                    new Estimate(
-                        gained * MILLION / span, (early.margin() + late.margin()) * MILLION / span);
-                rates.merge(node, rate, (a, b) -> a.margin() <= b.margin() ? a : b);
-              }
-            }
+    samples.forEach((node, own) -> {
+      Sample best = own.stream().min(Comparator.comparingLong(Sample::margin)).orElseThrow();
+      offsets.put(node, new Estimate(best.facts().wallMicros() - best.middle(), best.margin()));
+      for (Sample early : own) {
+        for (Sample late : own) {
+          long span = late.middle() - early.middle();
+          if (span > 0) {
+            long gained = late.facts().rawMicros() - early.facts().rawMicros() - span;
+            Estimate rate =
+                new Estimate(
+                    gained * MILLION / span, (early.margin() + late.margin()) * MILLION / span);
+            rates.merge(node, rate, (a, b) -> a.margin() <= b.margin() ? a : b);
           }
-        });
+        }
+      }
+    });
     SortedMap<String, ClockError> errors = new TreeMap<>();
-    offsets.forEach(
-        (node, own) -> {
-          Estimate offset = own.relativeTo(median(offsets));
-          Estimate ownRate = rates.get(node);
-          Estimate rate = ownRate == null ? null : ownRate.relativeTo(median(rates));
-          errors.put(
-              node,
-              rate == null
-                  ? new ClockError(offset.value(), offset.margin(), null, 0)
-                  : new ClockError(offset.value(), offset.margin(), rate.value(), rate.margin()));
-        });
+    offsets.forEach((node, own) -> {
+      Estimate offset = own.relativeTo(median(offsets));
+      Estimate ownRate = rates.get(node);
+      Estimate rate = ownRate == null ? null : ownRate.relativeTo(median(rates));
+      errors.put(
+          node,
+          rate == null
+              ? new ClockError(offset.value(), offset.margin(), null, 0)
+              : new ClockError(offset.value(), offset.margin(), rate.value(), rate.margin()));
+    });
     return errors;
   }
 

@@ -37,18 +37,16 @@ public final class DelayAnalysis {
       return null;
     }
     List<Seen> all = new ArrayList<>();
-    nodes.forEach(
-        (node, view) -> {
-          for (DelaysView.Longest each : view.longest()) {
-            Delay.Kind kind = Delay.Kind.named(each.kind());
-            if (kind != null) {
-              Delay delay =
-                  new Delay(
-                      kind, each.about(), micros(each.micros()), micros(each.limitMicros()), 0);
-              all.add(new Seen(node, each, delay));
-            }
-          }
-        });
+    nodes.forEach((node, view) -> {
+      for (DelaysView.Longest each : view.longest()) {
+        Delay.Kind kind = Delay.Kind.named(each.kind());
+        if (kind != null) {
+          Delay delay =
+              new Delay(kind, each.about(), micros(each.micros()), micros(each.limitMicros()), 0);
+          all.add(new Seen(node, each, delay));
+        }
+      }
+    });
     List<Delay> delays = all.stream().map(Seen::delay).toList();
     List<ProfileVerdict> profiles = new ArrayList<>();
     for (Profile profile : ProfileFit.CANDIDATES) {

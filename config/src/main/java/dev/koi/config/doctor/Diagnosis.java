@@ -66,43 +66,41 @@ public final class Diagnosis {
         .filter(StatusView.Node::distant)
         .forEach(node -> diagnosis.distant.add(node.name()));
     samples.forEach((node, own) -> diagnosis.facts.put(node, own.getLast().facts()));
-    silent.forEach(
-        (node, why) ->
-            diagnosis.add(
-                "node",
-                node,
-                node + " could not be checked: " + why,
-                "start or upgrade koinode on " + node + ", or run `koi doctor` there"));
+    silent.forEach((node, why) ->
+        diagnosis.add(
+            "node",
+            node,
+            node + " could not be checked: " + why,
+            "start or upgrade koinode on " + node + ", or run `koi doctor` there"));
     List<Finding> tooShort = ZoneDistance.findings(status, diagnosis.facts);
     diagnosis.findings.addAll(tooShort);
     diagnosis.namesDistance = !tooShort.isEmpty();
     SortedMap<String, ClockError> clocks = Clocks.compare(samples);
     Set<String> polling = polling(status);
     List<DoctorReport.Node> nodes = new ArrayList<>();
-    diagnosis.facts.forEach(
-        (node, own) -> {
-          ClockError clock = Objects.requireNonNull(clocks.get(node));
-          diagnosis.paths(node, own, polling);
-          diagnosis.clock(node, clock);
-          diagnosis.machine(node, own);
-          Measurement measured = own.measurement();
-          String program =
-              status.nodes().stream()
-                  .filter(n -> n.name().equals(node))
-                  .findFirst()
-                  .map(StatusView.Node::version)
-                  .orElse(null);
-          nodes.add(
-              new DoctorReport.Node(
-                  node,
-                  program,
-                  own.supportedLevel(),
-                  measured == null ? null : measured.disk(),
-                  clock,
-                  own.watchdog(),
-                  own.paths(),
-                  own.delays()));
-        });
+    diagnosis.facts.forEach((node, own) -> {
+      ClockError clock = Objects.requireNonNull(clocks.get(node));
+      diagnosis.paths(node, own, polling);
+      diagnosis.clock(node, clock);
+      diagnosis.machine(node, own);
+      Measurement measured = own.measurement();
+      String program =
+          status.nodes().stream()
+              .filter(n -> n.name().equals(node))
+              .findFirst()
+              .map(StatusView.Node::version)
+              .orElse(null);
+      nodes.add(
+          new DoctorReport.Node(
+              node,
+              program,
+              own.supportedLevel(),
+              measured == null ? null : measured.disk(),
+              clock,
+              own.watchdog(),
+              own.paths(),
+              own.delays()));
+    });
     diagnosis.versions(status, silent.isEmpty());
     diagnosis.drift();
     diagnosis.status(status);
@@ -118,12 +116,11 @@ public final class Diagnosis {
 
   private DoctorReport.@Nullable TimeOuts timeOuts(StatusView status) {
     SortedMap<String, DelaysView> delays = new TreeMap<>();
-    facts.forEach(
-        (node, own) -> {
-          if (own.delays() != null) {
-            delays.put(node, own.delays());
-          }
-        });
+    facts.forEach((node, own) -> {
+      if (own.delays() != null) {
+        delays.put(node, own.delays());
+      }
+    });
     return DelayAnalysis.of(
         delays,
         status.groups().stream().map(StatusView.Group::name).collect(Collectors.toSet()),
@@ -325,13 +322,8 @@ public final class Diagnosis {
     }
     measurement
         .unreadable()
-        .forEach(
-            why ->
-                add(
-                    "scripts",
-                    node,
-                    "Cannot read " + why,
-                    "make it readable for the daemon's user"));
+        .forEach(why ->
+            add("scripts", node, "Cannot read " + why, "make it readable for the daemon's user"));
     measurement.deliveries().forEach(delivery -> delivery(node, delivery));
   }
 
@@ -373,13 +365,12 @@ public final class Diagnosis {
       }
     }
     Drift.of(programs)
-        .forEach(
-            d ->
-                add(
-                    "version",
-                    null,
-                    "The nodes run different versions of koi: " + d.values(),
-                    "upgrade the older nodes one by one; see `koi upgrade status`"));
+        .forEach(d ->
+            add(
+                "version",
+                null,
+                "The nodes run different versions of koi: " + d.values(),
+                "upgrade the older nodes one by one; see `koi upgrade status`"));
     int supported = facts.values().stream().mapToInt(NodeFacts::supportedLevel).min().orElse(0);
     Integer level = status.level();
     if (allAnswered && level != null && level < supported) {
@@ -394,12 +385,11 @@ public final class Diagnosis {
   private void drift() {
     SortedMap<String, List<Item>> settings = new TreeMap<>();
     SortedMap<String, List<Item>> scripts = new TreeMap<>();
-    facts.forEach(
-        (node, own) -> {
-          settings.put(node, own.settings());
-          Measurement measurement = own.measurement();
-          scripts.put(node, measurement == null ? List.of() : measurement.scripts());
-        });
+    facts.forEach((node, own) -> {
+      settings.put(node, own.settings());
+      Measurement measurement = own.measurement();
+      scripts.put(node, measurement == null ? List.of() : measurement.scripts());
+    });
     boolean mixed = facts.values().stream().map(NodeFacts::supportedLevel).distinct().count() > 1;
     String advice =
         (mixed
@@ -409,13 +399,12 @@ public final class Diagnosis {
             + "make it the same in each koi.conf, then run `koi reconfigure NODE`";
     Drift.of(settings).forEach(d -> add("settings", null, differs(d), advice));
     Drift.of(scripts)
-        .forEach(
-            d ->
-                add(
-                    "scripts",
-                    null,
-                    differs(d),
-                    "copy the right file, with its mode, to the other nodes"));
+        .forEach(d ->
+            add(
+                "scripts",
+                null,
+                differs(d),
+                "copy the right file, with its mode, to the other nodes"));
   }
 
   private static String differs(Drift.Difference d) {

@@ -51,15 +51,14 @@ public final class MachineCheck {
       configuration
           .groups()
           .named()
-          .forEach(
-              (name, group) -> {
-                Path folder = Path.of(group.folder());
-                if (group.spec().allows(node) && group.type() == GroupSpec.Type.PACKAGE) {
-                  check.file(name.text(), folder.resolve(name.text()), name.text());
-                } else if (group.spec().allows(node)) {
-                  check.folder(name.text(), folder, "");
-                }
-              });
+          .forEach((name, group) -> {
+            Path folder = Path.of(group.folder());
+            if (group.spec().allows(node) && group.type() == GroupSpec.Type.PACKAGE) {
+              check.file(name.text(), folder.resolve(name.text()), name.text());
+            } else if (group.spec().allows(node)) {
+              check.folder(name.text(), folder, "");
+            }
+          });
     }
     Storage disk = disk(Path.of(configuration.node().stateDir()));
     return new Measurement(0, disk, check.scripts, check.unreadable, List.of());

@@ -52,25 +52,24 @@ public final class SharedSettings {
     configuration
         .groups()
         .named()
-        .forEach(
-            (name, group) -> {
-              all.lease(name.text(), "", group.lease());
-              all.add(name.text(), "class", group.lease().kind().word());
-              all.add(name.text(), "type", group.type().name().toLowerCase(Locale.ROOT));
-              all.add(
-                  name.text(),
-                  "runners",
-                  group.runners().stream().map(String::valueOf).sorted().toList());
-              all.add(name.text(), "prefer", group.prefer());
-              if (group.preferZone() != null) {
-                all.add(name.text(), "prefer_zone", group.preferZone());
-              }
-              if (!group.apartFrom().isEmpty()) {
-                all.add(name.text(), "apart_from", group.apartFrom());
-              }
-              all.add(name.text(), "failback", group.failback());
-              all.add(name.text(), "leftovers", group.spec().resources());
-            });
+        .forEach((name, group) -> {
+          all.lease(name.text(), "", group.lease());
+          all.add(name.text(), "class", group.lease().kind().word());
+          all.add(name.text(), "type", group.type().name().toLowerCase(Locale.ROOT));
+          all.add(
+              name.text(),
+              "runners",
+              group.runners().stream().map(String::valueOf).sorted().toList());
+          all.add(name.text(), "prefer", group.prefer());
+          if (group.preferZone() != null) {
+            all.add(name.text(), "prefer_zone", group.preferZone());
+          }
+          if (!group.apartFrom().isEmpty()) {
+            all.add(name.text(), "apart_from", group.apartFrom());
+          }
+          all.add(name.text(), "failback", group.failback());
+          all.add(name.text(), "leftovers", group.spec().resources());
+        });
     return List.copyOf(all.items);
   }
 

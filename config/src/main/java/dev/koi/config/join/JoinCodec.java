@@ -118,13 +118,12 @@ final class JoinCodec {
 
   private static List<JoinProto.JoinEndpoint> write(List<Endpoint> endpoints) {
     return endpoints.stream()
-        .map(
-            e ->
-                JoinProto.JoinEndpoint.newBuilder()
-                    .setHost(e.host())
-                    .setPort(e.port())
-                    .setMulticast(e.multicast())
-                    .build())
+        .map(e ->
+            JoinProto.JoinEndpoint.newBuilder()
+                .setHost(e.host())
+                .setPort(e.port())
+                .setMulticast(e.multicast())
+                .build())
         .toList();
   }
 

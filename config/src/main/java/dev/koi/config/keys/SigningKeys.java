@@ -95,10 +95,8 @@ public record SigningKeys(@Nullable Key current, @Nullable Key next, List<Former
             Stream.concat(Stream.ofNullable(current), Stream.ofNullable(next))
                 .map(KeyRotation::line),
             former.stream()
-                .map(
-                    old ->
-                        (KeyRotation.line(old.key()) + " " + String.join(" ", old.bundles()))
-                            .strip()))
+                .map(old ->
+                    (KeyRotation.line(old.key()) + " " + String.join(" ", old.bundles())).strip()))
         .toList();
   }
 }

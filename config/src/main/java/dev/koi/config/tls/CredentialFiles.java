@@ -110,16 +110,15 @@ public final class CredentialFiles {
     List<Fault> faults = new ArrayList<>(parsed.faults());
     parsed
         .certificates()
-        .forEach(
-            (pem, certificate) -> {
-              String invalid = Certificates.invalidity(certificate, now);
-              if (invalid != null) {
-                faults.add(new Fault(Kind.INVALID, pem.setting(), pem.file() + " " + invalid));
-              } else if (Certificates.expiresSoon(certificate, now)) {
-                String text = pem.file() + " expires on " + certificate.getNotAfter().toInstant();
-                faults.add(new Fault(Kind.EXPIRING, pem.setting(), text));
-              }
-            });
+        .forEach((pem, certificate) -> {
+          String invalid = Certificates.invalidity(certificate, now);
+          if (invalid != null) {
+            faults.add(new Fault(Kind.INVALID, pem.setting(), pem.file() + " " + invalid));
+          } else if (Certificates.expiresSoon(certificate, now)) {
+            String text = pem.file() + " expires on " + certificate.getNotAfter().toInstant();
+            faults.add(new Fault(Kind.EXPIRING, pem.setting(), text));
+          }
+        });
     return faults;
   }
 

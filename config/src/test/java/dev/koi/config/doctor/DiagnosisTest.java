@@ -49,11 +49,8 @@ class DiagnosisTest {
       List<Link> paths =
           Stream.of("a", "b", "c")
               .filter(to -> !to.equals(name))
-              .map(
-                  to ->
-                      to.equals("a")
-                          ? new Link(to, "x", pathMicros, loss, 10, fullSize)
-                          : healthy(to))
+              .map(to ->
+                  to.equals("a") ? new Link(to, "x", pathMicros, loss, 10, fullSize) : healthy(to))
               .toList();
       Measurement measured =
           new Measurement(

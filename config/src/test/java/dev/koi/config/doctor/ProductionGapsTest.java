@@ -38,11 +38,10 @@ class ProductionGapsTest {
     boolean address = template.equals("vip");
     List<Installed> services =
         groups.stream()
-            .map(
-                group ->
-                    new Installed(
-                        group, kind, "db", template, true, true, address, backups, drills, disk,
-                        docker, lacks))
+            .map(group ->
+                new Installed(
+                    group, kind, "db", template, true, true, address, backups, drills, disk, docker,
+                    lacks))
             .toList();
     SortedMap<String, NodeSetup> setups = new TreeMap<>();
     for (String node : nodes) {

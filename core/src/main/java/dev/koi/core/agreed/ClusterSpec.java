@@ -88,9 +88,8 @@ public record ClusterSpec(
   public List<Change> asChanges() {
     List<Change> changes = new ArrayList<>();
     groups.forEach((name, group) -> changes.add(new Change.GroupDeclared(name, group)));
-    wishes.forEach(
-        (name, byNode) ->
-            byNode.forEach((node, wish) -> changes.add(new Change.GroupWished(name, node, wish))));
+    wishes.forEach((name, byNode) ->
+        byNode.forEach((node, wish) -> changes.add(new Change.GroupWished(name, node, wish))));
     drained.forEach(node -> changes.add(new Change.Drained(node, true)));
     groupMaintenance.forEach(
         (name, until) -> changes.add(new Change.GroupMaintained(name, true, until)));

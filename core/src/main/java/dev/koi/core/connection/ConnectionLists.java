@@ -96,12 +96,11 @@ final class ConnectionLists {
 
   /** Drops the lists that another node has finished. */
   void finishAs(Map<Long, Long> versions) {
-    versions.forEach(
-        (list, version) -> {
-          if (version == FINISHED) {
-            finish(list);
-          }
-        });
+    versions.forEach((list, version) -> {
+      if (version == FINISHED) {
+        finish(list);
+      }
+    });
   }
 
   boolean isFinished(long list) {

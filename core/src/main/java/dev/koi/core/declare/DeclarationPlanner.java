@@ -78,13 +78,12 @@ public final class DeclarationPlanner {
     SortedMap<GroupName, GroupSpec> wanted = new TreeMap<>();
     request
         .groups()
-        .forEach(
-            (name, definition) -> {
-              GroupSpec spec = wanted(name, definition);
-              if (spec != null && !spec.equals(result.get(name))) {
-                wanted.put(name, spec);
-              }
-            });
+        .forEach((name, definition) -> {
+          GroupSpec spec = wanted(name, definition);
+          if (spec != null && !spec.equals(result.get(name))) {
+            wanted.put(name, spec);
+          }
+        });
     // First all leave and then all enter, so that one reload can move an address between two
     // groups.
     result.keySet().removeAll(wanted.keySet());

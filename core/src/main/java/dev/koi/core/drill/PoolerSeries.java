@@ -55,10 +55,9 @@ public final class PoolerSeries {
   public Optional<String> failureSince(Moment moment) {
     return series.entrySet().stream()
         .filter(each -> !each.getValue().hasSucceededSince(moment))
-        .map(
-            each ->
-                "through the pooler on %s: %s"
-                    .formatted(each.getKey().node(), each.getValue().lastFailure()))
+        .map(each ->
+            "through the pooler on %s: %s"
+                .formatted(each.getKey().node(), each.getValue().lastFailure()))
         .findFirst();
   }
 

@@ -78,11 +78,10 @@ public final class RecentClients {
       }
     }
     seen.entrySet()
-        .removeIf(
-            each ->
-                now.minus(each.getValue().last())
-                        .compareTo(each.getValue().kept(rejected.contains(each.getKey())))
-                    > 0);
+        .removeIf(each ->
+            now.minus(each.getValue().last())
+                    .compareTo(each.getValue().kept(rejected.contains(each.getKey())))
+                > 0);
     for (ClientPath each : connected) {
       if (!rejected.contains(each) && isWanted(each, seen.keySet(), rejected)) {
         seen.keySet().removeIf(old -> old.hasTargetOf(each) && rejected.contains(old));

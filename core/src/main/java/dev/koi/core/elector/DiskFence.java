@@ -41,10 +41,9 @@ final class DiskFence {
         && agreed.groups().values().stream()
             .filter(GroupState::fencing)
             .map(GroupState::holder)
-            .anyMatch(
-                holder ->
-                    holder != null
-                        && holder.node().equals(running.node())
-                        && !holder.incarnation().boot().equals(running.boot()));
+            .anyMatch(holder ->
+                holder != null
+                    && holder.node().equals(running.node())
+                    && !holder.incarnation().boot().equals(running.boot()));
   }
 }

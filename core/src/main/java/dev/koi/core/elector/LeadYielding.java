@@ -91,9 +91,8 @@ public final class LeadYielding {
     }
     return pass(
         at.heard().freshElectors(at.now(), at.settings().patience()).stream()
-            .filter(
-                peer ->
-                    isReady.test(peer) && isSteady(peer, at) && directElectors(peer, at) >= quorum)
+            .filter(peer ->
+                isReady.test(peer) && isSteady(peer, at) && directElectors(peer, at) >= quorum)
             .max(Comparator.comparingLong(peer -> directElectors(peer, at)))
             .orElse(null),
         at);

@@ -25,18 +25,17 @@ public record MoveCancellation(GroupName group, NodeId to, NodeId from, boolean 
     List<MoveCancellation> all = new ArrayList<>();
     at.agreed()
         .groups()
-        .forEach(
-            (name, group) -> {
-              Holder holder = group.holder();
-              Peer back = PromotionReturn.target(at, name);
-              if (holder != null && back != null) {
-                all.add(new MoveCancellation(name, back.id(), holder.node(), true));
-              } else if (holder != null
-                  && group.target() != null
-                  && PrepareRules.running(at, name) != null) {
-                all.add(new MoveCancellation(name, holder.node(), group.target(), false));
-              }
-            });
+        .forEach((name, group) -> {
+          Holder holder = group.holder();
+          Peer back = PromotionReturn.target(at, name);
+          if (holder != null && back != null) {
+            all.add(new MoveCancellation(name, back.id(), holder.node(), true));
+          } else if (holder != null
+              && group.target() != null
+              && PrepareRules.running(at, name) != null) {
+            all.add(new MoveCancellation(name, holder.node(), group.target(), false));
+          }
+        });
     return all;
   }
 

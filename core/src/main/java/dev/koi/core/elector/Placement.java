@@ -210,10 +210,9 @@ final class Placement {
   /** Whether a ranking check of a candidate has no result yet. */
   boolean awaitsChecks(GroupName group) {
     return at.heard().reporting(group).stream()
-        .anyMatch(
-            peer ->
-                !RankingResults.of(peer, group).pending().isEmpty()
-                    && Candidates.mayServe(candidates.fitness(peer, group)));
+        .anyMatch(peer ->
+            !RankingResults.of(peer, group).pending().isEmpty()
+                && Candidates.mayServe(candidates.fitness(peer, group)));
   }
 
   /** Counts a grant of this decision. */

@@ -43,10 +43,9 @@ public final class PromotionReturn {
   public static @Nullable Peer drainedTarget(Situation at, GroupName name) {
     return isSlow(at, name)
         ? at.heard().reporting(name).stream()
-            .filter(
-                peer ->
-                    isCurrent(at, name, peer)
-                        && new Candidates(at).mayServeOnceVacant(peer, name, false))
+            .filter(peer ->
+                isCurrent(at, name, peer)
+                    && new Candidates(at).mayServeOnceVacant(peer, name, false))
             .findFirst()
             .orElse(null)
         : null;

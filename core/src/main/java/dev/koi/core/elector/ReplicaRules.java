@@ -298,10 +298,9 @@ final class ReplicaRules {
             .filter(peer -> GroupReplicas.hasFollowed(peer, name, set))
             .filter(peer -> candidates.mayServeOnceVacant(peer, name, true))
             // During a roll-out the standby's own policy may already be another one.
-            .anyMatch(
-                peer ->
-                    !heard.lacksStandbys(
-                        GroupReplicas.replica(peer), policy, flaps ? set.master() : null));
+            .anyMatch(peer ->
+                !heard.lacksStandbys(
+                    GroupReplicas.replica(peer), policy, flaps ? set.master() : null));
   }
 
   private long usableStandbys(ReplicaSet set) {

@@ -161,11 +161,9 @@ public final class ServiceComparison {
     return runners().stream()
         .map(Peer::id)
         .filter(node -> lacking(node) != null || differing(node) != null)
-        .filter(
-            node ->
-                agreed.group(group).isHeldBy(node)
-                    || !(agreed.wish(group, node).stopped()
-                        || agreed.spec().drained().contains(node)))
+        .filter(node ->
+            agreed.group(group).isHeldBy(node)
+                || !(agreed.wish(group, node).stopped() || agreed.spec().drained().contains(node)))
         .toList();
   }
 

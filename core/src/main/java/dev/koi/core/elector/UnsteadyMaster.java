@@ -48,13 +48,12 @@ final class UnsteadyMaster {
     return at.heard().reporting(name).stream()
         .filter(peer -> !peer.health().unsteady() && problem(peer, name) == null)
         .filter(peer -> !ranksLower(candidates.fitnessApartFromData(peer, name)))
-        .filter(
-            peer ->
-                set == null
-                    ? Candidates.mayServe(candidates.fitness(peer, name))
-                    // A standby may not have reconnected since the last suspension.
-                    : candidates.mayServeOnceVacant(peer, name, true)
-                        && GroupReplicas.hasFollowed(peer, name, set))
+        .filter(peer ->
+            set == null
+                ? Candidates.mayServe(candidates.fitness(peer, name))
+                // A standby may not have reconnected since the last suspension.
+                : candidates.mayServeOnceVacant(peer, name, true)
+                    && GroupReplicas.hasFollowed(peer, name, set))
         .map(Peer::id)
         .toList();
   }

@@ -229,9 +229,8 @@ public final class FailoverAssembly {
     Moment began =
         suspended == null ? began(cause, fault) : began(cause, fault).min(lastSign(suspended));
     RecentEvents attempts =
-        events.where(
-            told ->
-                epochOf(told).isAfter(epoch) && (promoted == null || isOnTheWayTo(told, promoted)));
+        events.where(told ->
+            epochOf(told).isAfter(epoch) && (promoted == null || isOnTheWayTo(told, promoted)));
 
     FailoverSteps steps = new FailoverSteps(began);
     RecentEvents meanwhile = cluster.between(began, until);

@@ -97,11 +97,10 @@ public final class BrokenPaths {
     // it only now and then.
     suspected
         .entrySet()
-        .removeIf(
-            each ->
-                !missing.contains(each.getKey())
-                    && !(isReported(each.getValue().last, now)
-                        && isSilent(heard.peer(each.getKey()), direct)));
+        .removeIf(each ->
+            !missing.contains(each.getKey())
+                && !(isReported(each.getValue().last, now)
+                    && isSilent(heard.peer(each.getKey()), direct)));
     for (NodeId id : missing) {
       Suspicion before = suspected.get(id);
       Moment since = before == null ? now : before.since;
@@ -111,11 +110,10 @@ public final class BrokenPaths {
       }
     }
     // A path stays broken until something arrives on it, also while no relay reaches its other end.
-    lastBroken.replaceAll(
-        (id, last) -> {
-          Peer peer = heard.peer(id);
-          return isReported(last, now) && peer != null && !direct.test(peer) ? now : last;
-        });
+    lastBroken.replaceAll((id, last) -> {
+      Peer peer = heard.peer(id);
+      return isReported(last, now) && peer != null && !direct.test(peer) ? now : last;
+    });
     lastBroken.values().removeIf(last -> now.since(last).compareTo(RELAYED_FOR) > 0);
     return lastBroken.isEmpty()
         ? Routes.DIRECT
@@ -152,13 +150,12 @@ public final class BrokenPaths {
   /** What this node reports, for status and for {@link #isBroken(Peer, Peer)}. */
   public List<Finding> findings(Heard heard, Duration patience, Moment now) {
     List<String> names = new ArrayList<>();
-    lastBroken.forEach(
-        (id, last) -> {
-          Peer peer = heard.peer(id);
-          if (peer != null && peer.isFresh(now, patience) && isReported(last, now)) {
-            names.add(peer.card().name().text());
-          }
-        });
+    lastBroken.forEach((id, last) -> {
+      Peer peer = heard.peer(id);
+      if (peer != null && peer.isFresh(now, patience) && isReported(last, now)) {
+        names.add(peer.card().name().text());
+      }
+    });
     if (names.isEmpty()) {
       return List.of();
     }

@@ -43,14 +43,13 @@ public final class RoleRecords {
   /** The next write that brings the keys up to date; null if they are. */
   public @Nullable Command update(Map<NodeName, NodeRole> running, Set<NodeName> members) {
     SortedMap<Key, String> changed = new TreeMap<>();
-    running.forEach(
-        (name, role) -> {
-          if (changed.size() < MAX_PER_WRITE
-              && belongs(name, members)
-              && !role.equals(Objects.requireNonNullElse(role(name), NodeRole.PLAIN))) {
-            changed.put(key(name.text()), role.text());
-          }
-        });
+    running.forEach((name, role) -> {
+      if (changed.size() < MAX_PER_WRITE
+          && belongs(name, members)
+          && !role.equals(Objects.requireNonNullElse(role(name), NodeRole.PLAIN))) {
+        changed.put(key(name.text()), role.text());
+      }
+    });
     if (!changed.isEmpty()) {
       return new Command.Import(changed);
     }

@@ -219,11 +219,10 @@ final class MasterRole {
       applied = new ReplicaReport.Applied(before, position);
     }
     List<ReplicaOutput> replies = new ArrayList<>();
-    answering.forEach(
-        (to, request) ->
-            replies.add(
-                new ReplicaOutput.Send(
-                    to, new Message.PositionReply(request.group(), request.nonce(), position))));
+    answering.forEach((to, request) ->
+        replies.add(
+            new ReplicaOutput.Send(
+                to, new Message.PositionReply(request.group(), request.nonce(), position))));
     answering.clear();
     return replies;
   }

@@ -36,9 +36,8 @@ public enum Completeness {
       return condition instanceof Condition.Diverged ? STALE : null;
     }
     if (survey.conditions().values().stream()
-        .anyMatch(
-            other ->
-                other instanceof Condition.Usable(Position position) && position.isAfter(own))) {
+        .anyMatch(other ->
+            other instanceof Condition.Usable(Position position) && position.isAfter(own))) {
       return BEHIND;
     }
     boolean leftOut =

@@ -62,11 +62,8 @@ public record HeardReplicas(
     }
     List<Replica> standbys =
         reports.keySet().stream()
-            .filter(
-                node ->
-                    !node.equals(master)
-                        && !node.equals(absent)
-                        && !SetChanges.isBarred(node, this))
+            .filter(node ->
+                !node.equals(master) && !node.equals(absent) && !SetChanges.isBarred(node, this))
             .filter(node -> !broken.getOrDefault(master, Set.of()).contains(node))
             .toList();
     ZoneName zone = zones.get(master);

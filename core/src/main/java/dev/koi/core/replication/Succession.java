@@ -195,10 +195,9 @@ public record Succession(
   public @Nullable PassedOver passedOver(Grant grant) {
     return survey.conditions().keySet().stream()
         .filter(_ -> target == null && !grant.mayLose())
-        .filter(
-            node ->
-                survey.conditions().get(node) instanceof Condition.Usable(Position position)
-                    && position.isAfter(grant.start()))
+        .filter(node ->
+            survey.conditions().get(node) instanceof Condition.Usable(Position position)
+                && position.isAfter(grant.start()))
         .map(node -> new PassedOver(node.name(), whyNot(node, grant.to())))
         .findFirst()
         .orElse(null);

@@ -220,13 +220,12 @@ public record Survey(
   /** The nodes whose answer would count, and that have given none that is usable. */
   public List<Entry> missing() {
     List<Entry> missing = new ArrayList<>();
-    conditions.forEach(
-        (node, condition) -> {
-          if (!(condition instanceof Condition.Usable)
-              && (set == null || set.members().contains(node))) {
-            missing.add(new Entry(node.name(), condition));
-          }
-        });
+    conditions.forEach((node, condition) -> {
+      if (!(condition instanceof Condition.Usable)
+          && (set == null || set.members().contains(node))) {
+        missing.add(new Entry(node.name(), condition));
+      }
+    });
     absent.forEach((node, condition) -> missing.add(new Entry(node, condition)));
     return missing;
   }

@@ -128,16 +128,15 @@ public final class ZoneStandbys {
     SortedSet<Replica> standbys = new TreeSet<>(inherited);
     heard
         .reports()
-        .forEach(
-            (node, report) -> {
-              if (isRemote(node)
-                  && report.lineage().equals(ended)
-                  && !report.wiped()
-                  && report.policy().mayAcknowledge()
-                  && (isRequired() || !leaving.contains(node.id()))) {
-                standbys.add(node);
-              }
-            });
+        .forEach((node, report) -> {
+          if (isRemote(node)
+              && report.lineage().equals(ended)
+              && !report.wiped()
+              && report.policy().mayAcknowledge()
+              && (isRequired() || !leaving.contains(node.id()))) {
+            standbys.add(node);
+          }
+        });
     List<Replica> local =
         local(standbys, Comparator.comparing(node -> leaving.contains(node.id())));
     List<Replica> kept = kept(local);

@@ -133,12 +133,11 @@ final class ConversionRollout {
         .stream()
         .filter(peer -> !peer.id().equals(master.id()))
         .map(peer -> replica(peer.group(group)))
-        .anyMatch(
-            replica ->
-                replica != null
-                    && replica.lineage().equals(state.epoch())
-                    && !replica.wiped()
-                    && all.equals(answer(replica)));
+        .anyMatch(replica ->
+            replica != null
+                && replica.lineage().equals(state.epoch())
+                && !replica.wiped()
+                && all.equals(answer(replica)));
   }
 
   private void convert(RolloutTurn.Node master) {

@@ -184,11 +184,10 @@ final class GroupRollout {
     return turn.isStrict()
         && turn.nodes.stream().anyMatch(node -> state.isHeldBy(node.id()) && hasChanged(node))
         && turn.nodes.stream()
-            .anyMatch(
-                node ->
-                    hasChanged(node)
-                        && health.before.was(PriorFault.Severity.UNHEALTHY, group, node.id())
-                        && !healthOf(node).serves())
+            .anyMatch(node ->
+                hasChanged(node)
+                    && health.before.was(PriorFault.Severity.UNHEALTHY, group, node.id())
+                    && !healthOf(node).serves())
         && !hasWaited("recovery", options.recovery().multipliedBy(2));
   }
 
@@ -484,10 +483,9 @@ final class GroupRollout {
         standbys.stream().map(peer -> GroupHealth.of(turn.at, group, peer).state()).toList();
     if (health.assumed) {
       return standbys.stream()
-          .anyMatch(
-              peer ->
-                  record.hasStep(peer.card().name(), group)
-                      || health.before.was(PriorFault.Severity.UNHEALTHY, group, peer.id()));
+          .anyMatch(peer ->
+              record.hasStep(peer.card().name(), group)
+                  || health.before.was(PriorFault.Severity.UNHEALTHY, group, peer.id()));
     }
     boolean started = states.contains(GroupHealth.State.UNHEALTHY) || !turn.isStrict();
     return started && (late || !states.contains(GroupHealth.State.WORKING));

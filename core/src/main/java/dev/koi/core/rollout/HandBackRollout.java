@@ -50,10 +50,9 @@ final class HandBackRollout {
     List<GroupName> groups =
         Groups.inUse(at.agreed(), at.heard()).stream()
             .filter(name -> asked.group() == null || asked.group().equals(name))
-            .filter(
-                name ->
-                    at.heard().freshReporting(name, at.now(), at.settings().patience()).stream()
-                        .anyMatch(peer -> has(peer, name, service)))
+            .filter(name ->
+                at.heard().freshReporting(name, at.now(), at.settings().patience()).stream()
+                    .anyMatch(peer -> has(peer, name, service)))
             .toList();
     if (groups.isEmpty()) {
       return new ReplicaOperations.Accepted(

@@ -107,11 +107,10 @@ final class HealthChecks {
 
   private static List<Check> passingChecks(Situation at, GroupName group) {
     return at.heard().reporting(group).stream()
-        .flatMap(
-            peer ->
-                services(peer, group)
-                    .filter(service -> service.is(RankingCheck.Result.PASSING))
-                    .map(service -> new Check(peer.id(), service.name())))
+        .flatMap(peer ->
+            services(peer, group)
+                .filter(service -> service.is(RankingCheck.Result.PASSING))
+                .map(service -> new Check(peer.id(), service.name())))
         .toList();
   }
 
@@ -241,11 +240,10 @@ final class HealthChecks {
 
   /** Time in which a group was not looked at, as during maintenance, does not count. */
   void skip(GroupName group, Moment now) {
-    timers.forEach(
-        (subject, timer) -> {
-          if (subject.group().equals(group)) {
-            timer.seen = now;
-          }
-        });
+    timers.forEach((subject, timer) -> {
+      if (subject.group().equals(group)) {
+        timer.seen = now;
+      }
+    });
   }
 }

@@ -114,10 +114,9 @@ public record NodePlan(
   public boolean addsReplicatedService() {
     return groups.stream()
         .flatMap(group -> group.services().stream())
-        .anyMatch(
-            service ->
-                service.kind() == ServiceChange.Kind.ADD
-                    && service.scope() == ServiceChange.Scope.ALL_NODES);
+        .anyMatch(service ->
+            service.kind() == ServiceChange.Kind.ADD
+                && service.scope() == ServiceChange.Scope.ALL_NODES);
   }
 
   public @Nullable GroupChange change(GroupName group) {

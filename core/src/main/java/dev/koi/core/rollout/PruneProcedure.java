@@ -41,10 +41,9 @@ public final class PruneProcedure extends OperationProcedure {
   static List<String> deletions(ReplicaFacts facts, NodeName node) {
     String warning = "; it may hold acknowledged writes that the master lacks";
     return facts.setAside().stream()
-        .map(
-            copy ->
-                "%s on %s is deleted%s"
-                    .formatted(copy, node, facts.soleCopies().contains(copy) ? warning : ""))
+        .map(copy ->
+            "%s on %s is deleted%s"
+                .formatted(copy, node, facts.soleCopies().contains(copy) ? warning : ""))
         .toList();
   }
 

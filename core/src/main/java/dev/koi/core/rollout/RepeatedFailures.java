@@ -61,17 +61,16 @@ public record RepeatedFailures(
       }
     }
     List<RepeatedFailures> found = new ArrayList<>();
-    series.forEach(
-        (group, failures) -> {
-          if (failures.size() < MIN_FAILURES || mayBeRepaired(failures, log, hasService)) {
-            return;
-          }
-          Duration quiet = quiet(failures, memory);
-          if (apart(failures.getFirst().began(), now).compareTo(quiet) < 0) {
-            Revision suspect = suspect(failures, log);
-            found.add(new RepeatedFailures(group, failures, quiet, suspect, wayBack(suspect, log)));
-          }
-        });
+    series.forEach((group, failures) -> {
+      if (failures.size() < MIN_FAILURES || mayBeRepaired(failures, log, hasService)) {
+        return;
+      }
+      Duration quiet = quiet(failures, memory);
+      if (apart(failures.getFirst().began(), now).compareTo(quiet) < 0) {
+        Revision suspect = suspect(failures, log);
+        found.add(new RepeatedFailures(group, failures, quiet, suspect, wayBack(suspect, log)));
+      }
+    });
     return found;
   }
 

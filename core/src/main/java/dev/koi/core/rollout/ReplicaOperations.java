@@ -82,13 +82,12 @@ public final class ReplicaOperations {
     }
     List<GroupName> able =
         replicated.entrySet().stream()
-            .filter(
-                each ->
-                    mayDo(
-                        needsBackups,
-                        each.getValue().heard().reports().values().stream()
-                            .map(ReplicaReport::facts)
-                            .toList()))
+            .filter(each ->
+                mayDo(
+                    needsBackups,
+                    each.getValue().heard().reports().values().stream()
+                        .map(ReplicaReport::facts)
+                        .toList()))
             .map(Map.Entry::getKey)
             .toList();
     if (!able.isEmpty()) {

@@ -183,15 +183,12 @@ public record RolloutPreview(
       }
       List<String> cautions =
           scheduler.record.mayRestartMaster.stream()
-              .map(
-                  group ->
-                      "the master of "
-                          + group
-                          + " reports a problem, and "
-                          + (options.hasPerson()
-                              ? "restarts in place"
-                              : "the change needs --in-place")
-                          + " if a repaired standby cannot follow it")
+              .map(group ->
+                  "the master of "
+                      + group
+                      + " reports a problem, and "
+                      + (options.hasPerson() ? "restarts in place" : "the change needs --in-place")
+                      + " if a repaired standby cannot follow it")
               .toList();
       return new RolloutPreview(steps, List.copyOf(interruptions), cautions, null, scope);
     }
@@ -280,29 +277,26 @@ public record RolloutPreview(
       at = forecast.after();
       forecast
           .outcomes()
-          .forEach(
-              (group, outcome) -> {
-                Holder was = before.group(group).holder();
-                if (was == null) {
-                  return;
-                }
-                String from = name(was.node()).text();
-                if (outcome instanceof Forecast.Granted granted
-                    && !granted.to().equals(was.node())) {
-                  add(granted.to(), group, "take over as master from " + from);
-                  scope.change(group, name(was.node()), Occasion.MOVE, name(granted.to()));
-                } else if (outcome instanceof Forecast.Granted) {
-                  add(was.node(), group, "demote and promote again");
-                  scope.restart(group, name(was.node()), true, _ -> true);
-                  interruptions.add("group %s stops on %s for a moment".formatted(group, from));
-                } else if (outcome instanceof Forecast.Vacant) {
-                  add(was.node(), group, "demote");
-                  if (holds.of(group) == null) {
-                    interruptions.add(
-                        "group %s is stopped on its master %s".formatted(group, from));
-                  }
-                }
-              });
+          .forEach((group, outcome) -> {
+            Holder was = before.group(group).holder();
+            if (was == null) {
+              return;
+            }
+            String from = name(was.node()).text();
+            if (outcome instanceof Forecast.Granted granted && !granted.to().equals(was.node())) {
+              add(granted.to(), group, "take over as master from " + from);
+              scope.change(group, name(was.node()), Occasion.MOVE, name(granted.to()));
+            } else if (outcome instanceof Forecast.Granted) {
+              add(was.node(), group, "demote and promote again");
+              scope.restart(group, name(was.node()), true, _ -> true);
+              interruptions.add("group %s stops on %s for a moment".formatted(group, from));
+            } else if (outcome instanceof Forecast.Vacant) {
+              add(was.node(), group, "demote");
+              if (holds.of(group) == null) {
+                interruptions.add("group %s is stopped on its master %s".formatted(group, from));
+              }
+            }
+          });
     }
 
     private void add(NodeId node, GroupName group, String action) {

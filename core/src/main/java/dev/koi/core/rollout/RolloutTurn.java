@@ -60,21 +60,20 @@ final class RolloutTurn {
     this.target = target;
     this.procedure = Procedure.of(target);
     this.holds = holds;
-    progress.forEach(
-        (id, state) -> {
-          Peer peer = at.heard().peer(id);
-          NodePlan plan = state.plan();
-          if (peer == null
-              || at.agreed().spec().nodeMaintenance().containsKey(id)
-              || UnitTakeover.leavesOut(target, peer)) {
-            return;
-          }
-          if (plan == null) {
-            undecided.add(peer);
-          } else if (!target.isBehind(plan)) {
-            nodes.add(new Node(peer, state, plan));
-          }
-        });
+    progress.forEach((id, state) -> {
+      Peer peer = at.heard().peer(id);
+      NodePlan plan = state.plan();
+      if (peer == null
+          || at.agreed().spec().nodeMaintenance().containsKey(id)
+          || UnitTakeover.leavesOut(target, peer)) {
+        return;
+      }
+      if (plan == null) {
+        undecided.add(peer);
+      } else if (!target.isBehind(plan)) {
+        nodes.add(new Node(peer, state, plan));
+      }
+    });
     nodes.sort(Comparator.comparing(Node::name).thenComparing(Node::id));
     undecided.sort(Comparator.comparing(Peer::id));
   }
@@ -185,13 +184,12 @@ final class RolloutTurn {
   List<Peer> standbys(GroupName group) {
     Agreed agreed = at.agreed();
     return at.heard().freshReporting(group, at.now(), at.settings().patience()).stream()
-        .filter(
-            peer ->
-                peer.card().runner()
-                    && !agreed.group(group).isHeldBy(peer.id())
-                    && !DistantNodes.needsOrder(at, peer, group)
-                    && !agreed.wish(group, peer.id()).stopped()
-                    && !agreed.spec().drained().contains(peer.id()))
+        .filter(peer ->
+            peer.card().runner()
+                && !agreed.group(group).isHeldBy(peer.id())
+                && !DistantNodes.needsOrder(at, peer, group)
+                && !agreed.wish(group, peer.id()).stopped()
+                && !agreed.spec().drained().contains(peer.id()))
         .toList();
   }
 }

@@ -90,16 +90,13 @@ public final class TakeoverPlan {
   /** For a change that removes the services of units which a failed change has taken over. */
   public List<String> rollbackCautions(DefinitionLog log) {
     return log.unitsOfFailedChange().stream()
-        .filter(
-            unit ->
-                changes(unit.group())
-                    .anyMatch(
-                        change ->
-                            change.names(ServiceChange.Kind::removes).contains(unit.service())))
-        .map(
-            unit ->
-                "%s ran before the failed change, and koi does not start it again; afterwards %s"
-                    .formatted(unit.name(), unit.startAdviceAfterRemoval()))
+        .filter(unit ->
+            changes(unit.group())
+                .anyMatch(
+                    change -> change.names(ServiceChange.Kind::removes).contains(unit.service())))
+        .map(unit ->
+            "%s ran before the failed change, and koi does not start it again; afterwards %s"
+                .formatted(unit.name(), unit.startAdviceAfterRemoval()))
         .toList();
   }
 
@@ -138,9 +135,8 @@ public final class TakeoverPlan {
         && spec.failback() != null
         && peers()
             .map(Peer::card)
-            .anyMatch(
-                card ->
-                    card.name().equals(master) && spec.prefersOthersTo(card.name(), card.zone()));
+            .anyMatch(card ->
+                card.name().equals(master) && spec.prefersOthersTo(card.name(), card.zone()));
   }
 
   /** Null if it is chosen later. */

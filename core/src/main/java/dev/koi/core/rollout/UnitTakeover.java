@@ -88,10 +88,9 @@ public record UnitTakeover(
   List<String> recoveryAdvice() {
     return units.stream()
         .filter(RunningUnit::masterOnly)
-        .map(
-            unit ->
-                "%s may be stopped. To run it without koi again, run `koi config rollback`, and then %s"
-                    .formatted(unit.name(), unit.startAdviceAfterRemoval()))
+        .map(unit ->
+            "%s may be stopped. To run it without koi again, run `koi config rollback`, and then %s"
+                .formatted(unit.name(), unit.startAdviceAfterRemoval()))
         .toList();
   }
 

@@ -89,13 +89,12 @@ public record PackageParameters(
     // makes of a
     // host name that is no variable name.
     Map<NodeName, Integer> priorities = new TreeMap<>(Comparator.comparing(NodeName::text));
-    printed.forEach(
-        (name, text) -> {
-          if (name.endsWith(PRIORITY) && text.matches("\\d{1,9}")) {
-            String node = name.substring(0, name.length() - PRIORITY.length());
-            priorities.put(new NodeName(node), Integer.valueOf(text));
-          }
-        });
+    printed.forEach((name, text) -> {
+      if (name.endsWith(PRIORITY) && text.matches("\\d{1,9}")) {
+        String node = name.substring(0, name.length() - PRIORITY.length());
+        priorities.put(new NodeName(node), Integer.valueOf(text));
+      }
+    });
     List<NodeName> prefer = new ArrayList<>();
     String owner = printed.getOrDefault("preferred_owner", "");
     if (!owner.isEmpty()) {

@@ -31,10 +31,8 @@ public final class ScriptDigests {
     SortedMap<String, Integer> files = new TreeMap<>();
     service
         .scripts()
-        .forEach(
-            (action, script) ->
-                files.put(
-                    service.single() ? "" : action.word(), ServiceDigest.hash(script.content())));
+        .forEach((action, script) ->
+            files.put(service.single() ? "" : action.word(), ServiceDigest.hash(script.content())));
     return new ServiceDigest(service.name(), false, 0, new TreeMap<>(), files, List.of());
   }
 }

@@ -101,11 +101,10 @@ public final class SuspensionRules {
   private static boolean freezesBaseTree(RunnerState state) {
     return state.services().values().stream()
         .map(each -> SuspensionRole.of(each.spec()))
-        .anyMatch(
-            role ->
-                role == SuspensionRole.DATABASE
-                    || role == SuspensionRole.DECLARED
-                    || role == SuspensionRole.DECLARED_UNIT);
+        .anyMatch(role ->
+            role == SuspensionRole.DATABASE
+                || role == SuspensionRole.DECLARED
+                || role == SuspensionRole.DECLARED_UNIT);
   }
 
   /** What status says of a service from {@link #frozenAlong}. */

@@ -37,12 +37,11 @@ public final class TimerStamps {
   /** Notes a script's output. A standby of another master announces only what it has not heard. */
   public void printed(List<String> lines, boolean hasOtherMaster) {
     parse(FactLines.all(KEYWORD, lines))
-        .forEach(
-            (timer, nanos) -> {
-              if (!hasOtherMaster || nanos > heard.getOrDefault(timer, 0L)) {
-                unsent.put(timer, nanos);
-              }
-            });
+        .forEach((timer, nanos) -> {
+          if (!hasOtherMaster || nanos > heard.getOrDefault(timer, 0L)) {
+            unsent.put(timer, nanos);
+          }
+        });
   }
 
   /** Removes and returns what the electors are to relay; null if there is nothing. */
@@ -57,12 +56,11 @@ public final class TimerStamps {
 
   public void received(String announcement, long wallMillis) {
     parse(List.of(announcement.split(" ", -1)))
-        .forEach(
-            (timer, nanos) -> {
-              if (Duration.ofNanos(nanos).toMillis() <= wallMillis + MAX_CLOCK_OFFSET_MILLIS) {
-                heard.merge(timer, nanos, Math::max);
-              }
-            });
+        .forEach((timer, nanos) -> {
+          if (Duration.ofNanos(nanos).toMillis() <= wallMillis + MAX_CLOCK_OFFSET_MILLIS) {
+            heard.merge(timer, nanos, Math::max);
+          }
+        });
   }
 
   /** A unit that also runs on standbys gets none, since each node has its own runs. */

@@ -35,9 +35,8 @@ public enum DatabaseDriver {
     return Stream.of(values())
         .filter(each -> each.word.equalsIgnoreCase(text))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "expected one of " + String.join(", ", words()) + ", found '" + text + "'"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "expected one of " + String.join(", ", words()) + ", found '" + text + "'"));
   }
 }

@@ -51,21 +51,19 @@ public final class Groups {
     agreed
         .spec()
         .groups()
-        .forEach(
-            (name, spec) -> {
-              if (!spec.removed()) {
-                names.add(name);
-              }
-            });
+        .forEach((name, spec) -> {
+          if (!spec.removed()) {
+            names.add(name);
+          }
+        });
     boolean onlyDefault = names.isEmpty();
     agreed
         .groups()
-        .forEach(
-            (name, state) -> {
-              if (state.holder() != null || (onlyDefault && name.equals(GroupName.DEFAULT))) {
-                names.add(name);
-              }
-            });
+        .forEach((name, state) -> {
+          if (state.holder() != null || (onlyDefault && name.equals(GroupName.DEFAULT))) {
+            names.add(name);
+          }
+        });
     for (GroupName name : agreed.spec().groupMaintenance().keySet()) {
       if (isReportedByRunner(heard, name)) {
         names.add(name);

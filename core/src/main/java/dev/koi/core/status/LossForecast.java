@@ -150,14 +150,13 @@ public final class LossForecast {
         electors.voting().contains(lost.id()) && !lost.isFresh(facts.now(), facts.patience());
     Assessment assessment = Assessment.of(facts);
     List<Cause> causes = new ArrayList<>(assessment.causes());
-    causes.removeIf(
-        cause ->
-            !((cause instanceof Cause.NodeUnavailable(NodeId away) && !away.equals(lost.id()))
-                || (cause instanceof Cause.NodeFault(NodeId faulty) && !faulty.equals(lost.id()))
-                || (cause instanceof Cause.ElectorsMissing(int heard, int known)
-                    && known - heard > (missing ? 1 : 0))
-                || (cause instanceof Cause.ReplicationRisk(_, Risk.StandbyUnusable standby)
-                    && !standby.node().equals(lost.card().name()))));
+    causes.removeIf(cause ->
+        !((cause instanceof Cause.NodeUnavailable(NodeId away) && !away.equals(lost.id()))
+            || (cause instanceof Cause.NodeFault(NodeId faulty) && !faulty.equals(lost.id()))
+            || (cause instanceof Cause.ElectorsMissing(int heard, int known)
+                && known - heard > (missing ? 1 : 0))
+            || (cause instanceof Cause.ReplicationRisk(_, Risk.StandbyUnusable standby)
+                && !standby.node().equals(lost.card().name()))));
     return causes;
   }
 

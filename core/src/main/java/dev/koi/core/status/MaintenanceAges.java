@@ -57,13 +57,12 @@ public final class MaintenanceAges {
   private static <K> List<K> overdue(
       Map<K, Moment> since, SortedMap<K, Long> ends, Moment now, long wallMillis) {
     return since.entrySet().stream()
-        .filter(
-            each ->
-                isOverdue(
-                    each.getValue(),
-                    ends.getOrDefault(each.getKey(), ClusterSpec.NO_END),
-                    now,
-                    wallMillis))
+        .filter(each ->
+            isOverdue(
+                each.getValue(),
+                ends.getOrDefault(each.getKey(), ClusterSpec.NO_END),
+                now,
+                wallMillis))
         .map(Map.Entry::getKey)
         .toList();
   }

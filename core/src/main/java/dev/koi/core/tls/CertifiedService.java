@@ -52,35 +52,32 @@ public record CertifiedService(
   public static List<CertifiedService> of(
       NodeName node, SortedMap<GroupName, List<ServiceSpec>> groups) {
     List<CertifiedService> all = new ArrayList<>();
-    groups.forEach(
-        (group, services) -> {
-          for (ServiceSpec service : services) {
-            if (isOne(service)) {
-              Set<String> names = new LinkedHashSet<>(ownNames(node, service.options()));
-              // A server listens on all addresses, so clients also reach it by another group's.
-              Stream.concat(Stream.of(group), groups.keySet().stream())
-                  .flatMap(each -> groups.getOrDefault(each, List.of()).stream())
-                  .map(ServiceSpec::options)
-                  .flatMap(
-                      other ->
-                          Stream.concat(
-                              Stream.ofNullable(other.probing().address()), floatingNames(other)))
-                  .distinct()
-                  .limit(MAX_SHARED_NAMES)
-                  .forEach(names::add);
-              all.add(
-                  new CertifiedService(
-                      group,
-                      service.name(),
-                      service.folder(),
-                      service.options().user(),
-                      List.copyOf(names),
-                      service.options().replication() != null
-                          ? group + "/" + service.name()
-                          : service.options().settings().get("koi.database")));
-            }
-          }
-        });
+    groups.forEach((group, services) -> {
+      for (ServiceSpec service : services) {
+        if (isOne(service)) {
+          Set<String> names = new LinkedHashSet<>(ownNames(node, service.options()));
+          // A server listens on all addresses, so clients also reach it by another group's.
+          Stream.concat(Stream.of(group), groups.keySet().stream())
+              .flatMap(each -> groups.getOrDefault(each, List.of()).stream())
+              .map(ServiceSpec::options)
+              .flatMap(other ->
+                  Stream.concat(Stream.ofNullable(other.probing().address()), floatingNames(other)))
+              .distinct()
+              .limit(MAX_SHARED_NAMES)
+              .forEach(names::add);
+          all.add(
+              new CertifiedService(
+                  group,
+                  service.name(),
+                  service.folder(),
+                  service.options().user(),
+                  List.copyOf(names),
+                  service.options().replication() != null
+                      ? group + "/" + service.name()
+                      : service.options().settings().get("koi.database")));
+        }
+      }
+    });
     return all;
   }
 

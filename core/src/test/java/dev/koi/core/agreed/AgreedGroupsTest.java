@@ -179,10 +179,9 @@ class AgreedGroupsTest {
             List.of(B),
             new Change.Spared(B),
             List.of(B))
-        .forEach(
-            (change, nodes) ->
-                assertThat(Audience.of(held, List.of(change)))
-                    .isEqualTo(new Audience(false, new TreeSet<>(nodes))));
+        .forEach((change, nodes) ->
+            assertThat(Audience.of(held, List.of(change)))
+                .isEqualTo(new Audience(false, new TreeSet<>(nodes))));
     for (Change change :
         List.of(
             new Change.Maintained(false),

@@ -49,14 +49,13 @@ class DelayHistoryTest {
   void ofTooManyGroupsTheLatestStayBesideTheOtherKinds() {
     List<Delay> leases =
         IntStream.range(0, 600)
-            .mapToObj(
-                i ->
-                    new Delay(
-                        Delay.Kind.LEASE,
-                        "g" + i,
-                        Duration.ofMillis(9),
-                        Duration.ofSeconds(1),
-                        i < 80 ? 0 : DAY))
+            .mapToObj(i ->
+                new Delay(
+                    Delay.Kind.LEASE,
+                    "g" + i,
+                    Duration.ofMillis(9),
+                    Duration.ofSeconds(1),
+                    i < 80 ? 0 : DAY))
             .toList();
     DelayHistory history = EMPTY.with(List.of(pause(1, 0)), 0).with(leases, DAY);
     assertThat(history.longest())

@@ -63,14 +63,13 @@ class ProfileFitTest {
   private static List<Delay> delays(String text) {
     return Stream.of(text.split(", "))
         .map(each -> each.split(" "))
-        .map(
-            words ->
-                new Delay(
-                    requireNonNull(Delay.Kind.named(words[0])),
-                    "",
-                    Duration.ofMillis(Long.parseLong(words[1])),
-                    Duration.ZERO,
-                    0))
+        .map(words ->
+            new Delay(
+                requireNonNull(Delay.Kind.named(words[0])),
+                "",
+                Duration.ofMillis(Long.parseLong(words[1])),
+                Duration.ZERO,
+                0))
         .toList();
   }
 }

@@ -411,9 +411,8 @@ final class ReplicatedCluster {
     long copies =
         nodes.values().stream()
             .filter(node -> node.isFollowing(master) && !node.cut && node.log.size() > index)
-            .filter(
-                node ->
-                    !policy.hasSyncScript() || master.enforced.standbys().contains(node.replica))
+            .filter(node ->
+                !policy.hasSyncScript() || master.enforced.standbys().contains(node.replica))
             .count();
     return copies >= (policy.hasSyncScript() ? master.enforced.count() : policy.syncReplicas());
   }

@@ -27,9 +27,8 @@ class ExpectedOutageTest {
   void theMedianOfTheLatestFiveTakeoversIsAddedToTodaysWait() {
     List<Failover> history =
         IntStream.of(300, 9000, 100, 400, 200, 7000, 7000)
-            .mapToObj(
-                millis ->
-                    failover("move", 20_000, "demotion 5000", "grant 10", "promotion " + millis))
+            .mapToObj(millis ->
+                failover("move", 20_000, "demotion 5000", "grant 10", "promotion " + millis))
             .toList();
     assertThat(ExpectedOutage.of(history, LEASE, false)).isEqualTo(expected(2046 + 310, 5));
     assertThat(ExpectedOutage.of(history, Profile.FAST.lease(), false))
@@ -61,16 +60,15 @@ class ExpectedOutageTest {
     List<Failover.Step> steps =
         Stream.of(phases)
             .map(phase -> phase.split(" "))
-            .map(
-                words ->
-                    new Failover.Step(
-                        words[0],
-                        null,
-                        null,
-                        Duration.ZERO,
-                        Duration.ofMillis(Long.parseLong(words[1])),
-                        false,
-                        null))
+            .map(words ->
+                new Failover.Step(
+                    words[0],
+                    null,
+                    null,
+                    Duration.ZERO,
+                    Duration.ofMillis(Long.parseLong(words[1])),
+                    false,
+                    null))
             .toList();
     Failover.End end = new Failover.End("b", Epoch.NONE, Duration.ofMillis(outage));
     return new Failover(

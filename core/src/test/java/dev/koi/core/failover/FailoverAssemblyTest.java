@@ -308,9 +308,8 @@ class FailoverAssemblyTest {
             "demote", List.of("demote --group db"),
             "drain", List.of("drain a", "drain " + id),
             "stop", List.of("stop a", "stop a --group db", "package stop db"))
-        .forEach(
-            (cause, orders) ->
-                orders.forEach(o -> assertThat(by(cause, o)).as(o).isEqualTo("ann")));
+        .forEach((cause, orders) ->
+            orders.forEach(o -> assertThat(by(cause, o)).as(o).isEqualTo("ann")));
     Map.of(
             "move",
                 List.of("move web b", "promote b", "promote b --group web", "demote --group db"),
@@ -528,12 +527,11 @@ class FailoverAssemblyTest {
             "db: epoch 2 is free: a released it", "the lease is free: a released it",
             "db: epoch 2 goes to b", "goes to b",
             "promoting, epoch 2", "promoting")
-        .forEach(
-            (sentence, shown) -> {
-              var happening = new Happening("granted", told.happening().subject(), null, sentence);
-              Told worded = new Told(told.by(), 1, told.when(), told.late(), happening);
-              assertThat(RecentEvents.textOf(worded)).isEqualTo(shown);
-            });
+        .forEach((sentence, shown) -> {
+          var happening = new Happening("granted", told.happening().subject(), null, sentence);
+          Told worded = new Told(told.by(), 1, told.when(), told.late(), happening);
+          assertThat(RecentEvents.textOf(worded)).isEqualTo(shown);
+        });
   }
 
   private static @Nullable String by(String cause, String order) {
@@ -567,13 +565,12 @@ class FailoverAssemblyTest {
   /** Each as NAME NODE START+DURATION [FAILED] [TEXT]. */
   private static List<String> steps(Failover failover) {
     return failover.steps().stream()
-        .map(
-            step ->
-                (step.service() == null ? "" : step.service() + "/")
-                    + (step.name() + " " + step.node() + " ")
-                    + (step.start().toMillis() + "+" + step.took().toMillis())
-                    + (step.failed() ? " FAILED" : "")
-                    + (step.output() == null ? "" : " " + step.output()))
+        .map(step ->
+            (step.service() == null ? "" : step.service() + "/")
+                + (step.name() + " " + step.node() + " ")
+                + (step.start().toMillis() + "+" + step.took().toMillis())
+                + (step.failed() ? " FAILED" : "")
+                + (step.output() == null ? "" : " " + step.output()))
         .toList();
   }
 }

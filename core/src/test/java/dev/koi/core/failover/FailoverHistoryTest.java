@@ -87,10 +87,8 @@ class FailoverHistoryTest {
   void ofMoreThan32StepsTheFirstAndTheLastAreKept() {
     List<Failover.Step> steps =
         IntStream.range(0, 40)
-            .mapToObj(
-                n ->
-                    new Failover.Step(
-                        "s" + n, null, null, Duration.ZERO, Duration.ZERO, false, null))
+            .mapToObj(n ->
+                new Failover.Step("s" + n, null, null, Duration.ZERO, Duration.ZERO, false, null))
             .toList();
     assertThat(entry(DB, 1, OPEN, 1, steps).steps())
         .isEqualTo(Stream.concat(steps.stream().limit(16), steps.stream().skip(24)).toList());

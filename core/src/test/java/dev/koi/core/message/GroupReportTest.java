@@ -73,12 +73,11 @@ class GroupReportTest {
     GroupReport full =
         standby.with(DIGESTS).with(following(7).replica()).withResources(List.of("/srv"));
     GroupReport expected =
-        report(
-            r -> {
-              r.services = List.of();
-              r.replicates(ReplicaReport.State.FOLLOWING, 0);
-              r.resources = List.of("/srv");
-            });
+        report(r -> {
+          r.services = List.of();
+          r.replicates(ReplicaReport.State.FOLLOWING, 0);
+          r.resources = List.of("/srv");
+        });
     assertThat(full.withoutDetails()).isEqualTo(expected);
   }
 

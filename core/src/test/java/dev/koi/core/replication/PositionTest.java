@@ -26,11 +26,10 @@ class PositionTest {
             "0/3000060", "\"0/3000060\" is not",
             "9223372036854775808", "larger than",
             "1 2 3 4 5 6 7 8 9", "1 to 8 numbers")
-        .forEach(
-            (line, cause) ->
-                assertThatIllegalArgumentException()
-                    .isThrownBy(() -> Position.parse(line))
-                    .withMessageContaining(cause));
+        .forEach((line, cause) ->
+            assertThatIllegalArgumentException()
+                .isThrownBy(() -> Position.parse(line))
+                .withMessageContaining(cause));
   }
 
   @Test

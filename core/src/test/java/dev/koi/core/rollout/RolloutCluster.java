@@ -437,23 +437,22 @@ final class RolloutCluster {
       return;
     }
     List<GroupReport> reports = new ArrayList<>();
-    node.conditions.forEach(
-        (group, condition) -> {
-          GroupState state = agreed.group(group);
-          if (state.isHeldBy(Cast.node(node.name))) {
-            term = term.renewed(group, now()).confirmed(group, false, now());
-            boolean recalled = state.recall() != null && !node.flags.contains("stuck");
-            boolean restarted = state.holder().incarnation().start() != node.start;
-            if (recalled || restarted || condition == Condition.FAILED) {
-              commit(
-                  new Change.Released(
-                      group, state.epoch(), state.holder().incarnation(), new Proof.Demoted(), 0));
-            }
-          }
-          if (condition != Condition.MISSING) {
-            reports.add(node.report(group, agreed.group(group)));
-          }
-        });
+    node.conditions.forEach((group, condition) -> {
+      GroupState state = agreed.group(group);
+      if (state.isHeldBy(Cast.node(node.name))) {
+        term = term.renewed(group, now()).confirmed(group, false, now());
+        boolean recalled = state.recall() != null && !node.flags.contains("stuck");
+        boolean restarted = state.holder().incarnation().start() != node.start;
+        if (recalled || restarted || condition == Condition.FAILED) {
+          commit(
+              new Change.Released(
+                  group, state.epoch(), state.holder().incarnation(), new Proof.Demoted(), 0));
+        }
+      }
+      if (condition != Condition.MISSING) {
+        reports.add(node.report(group, agreed.group(group)));
+      }
+    });
     NodeId id = Cast.node(node.name);
     Claim claim =
         node.name.equals("a") ? new Claim.Leading(3, true, 1) : new Claim.Following(Cast.node("a"));

@@ -189,11 +189,10 @@ class RunnerHandoverTest {
             "has failed", PROMOTED.withPromotion(PROMOTED.promotion().inDoubt()),
             "cannot be used", edited(PROMOTED, ServiceSetup.Fitness.LAST_GOOD),
             "was promoted with other settings", edited(PROMOTED, ServiceSetup.Fitness.FIT));
-    causes.forEach(
-        (cause, service) -> {
-          assertThat(obstacle(service).cause()).contains(cause);
-          assertThat(obstacle(service).passing()).isFalse();
-        });
+    causes.forEach((cause, service) -> {
+      assertThat(obstacle(service).cause()).contains(cause);
+      assertThat(obstacle(service).passing()).isFalse();
+    });
   }
 
   @Test

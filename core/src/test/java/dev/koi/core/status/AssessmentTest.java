@@ -159,11 +159,10 @@ class AssessmentTest {
     assertOk(k -> k.with(FINALIZED, new Change.Drained(B, true)));
     assertOk(k -> k.with(FINALIZED).keepOnly(k.a));
     assertOk(k -> k.with(FINALIZED, declared(Specs.runners("a"))).standbys(n -> n.groups.clear()));
-    assertOk(
-        k -> {
-          k.tiebreak = Tiebreak.MANUAL;
-          k.with(FINALIZED).keepOnly(k.a, k.b);
-        });
+    assertOk(k -> {
+      k.tiebreak = Tiebreak.MANUAL;
+      k.with(FINALIZED).keepOnly(k.a, k.b);
+    });
     assertLevel(
         Level.MAINTENANCE,
         k -> k.with(FINALIZED, new Change.Drained(B, true), new Change.NodeMaintained(C, true, 0)));
@@ -192,10 +191,9 @@ class AssessmentTest {
     assertDegraded(k -> k.standbys(lacksDb).seenByFollower(), FOLLOWER);
     assertOk(k -> k.standbys(lacksDb).standbys(node -> node.supportedLevel = FeatureLevel.INITIAL));
     assertOk(k -> k.standbys(lacksDb).with(declared(Specs.runners("a"))));
-    assertOk(
-        k ->
-            k.standbys(lacksDb)
-                .with(declared(Specs.PACKAGE), new Change.GroupWished(DB, A, Wish.NONE)));
+    assertOk(k ->
+        k.standbys(lacksDb)
+            .with(declared(Specs.PACKAGE), new Change.GroupWished(DB, A, Wish.NONE)));
     assertDegraded(
         k -> k.standbys(lacksDb).with(declared(Specs.runners("a", "b", "x"))).b.runner = false,
         new Cause.RunnersAbsent(DB, List.of(new NodeName("b"), new NodeName("x"))));
@@ -212,11 +210,10 @@ class AssessmentTest {
     assertOk(k -> k.nodes.forEach(node -> node.guards = late));
     assertDegraded(
         k ->
-            k.nodes.forEach(
-                node -> {
-                  node.guards = late;
-                  node.reportAge = Duration.ofSeconds(251);
-                }),
+            k.nodes.forEach(node -> {
+              node.guards = late;
+              node.reportAge = Duration.ofSeconds(251);
+            }),
         new Cause.AllGuardsLate());
     assertOk(k -> k.standbys(node -> node.guards = late));
     assertDegraded(

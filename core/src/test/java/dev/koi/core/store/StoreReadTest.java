@@ -70,10 +70,9 @@ class StoreReadTest {
             new Command.Swap(Key.of("e"), 1, "2"), "e is of revision 5",
             new Command.Swap(Key.of("f"), 1, "2"), "f does not exist",
             new Command.SetIf(Key.of("e"), Comparison.SAME, "0", "2"), "e is '1'")
-        .forEach(
-            (command, text) ->
-                assertThat(store.apply(request(command), index))
-                    .isEqualTo(new Outcome.Refused(Outcome.Why.FALSE, text)));
+        .forEach((command, text) ->
+            assertThat(store.apply(request(command), index))
+                .isEqualTo(new Outcome.Refused(Outcome.Why.FALSE, text)));
   }
 
   private Store.Request request(Command command) {

@@ -103,12 +103,11 @@ class UpgradeCheckTest {
 
   private static List<String> words(UpgradeCheck check) {
     return check.blockers(2).stream()
-        .map(
-            blocker ->
-                switch (blocker) {
-                  case Blocker.NotHeard(var node) -> node.name() + " " + node.role() + " not heard";
-                  case Blocker.TooOld(var node, _) -> node.name() + " " + node.role() + " too old";
-                })
+        .map(blocker ->
+            switch (blocker) {
+              case Blocker.NotHeard(var node) -> node.name() + " " + node.role() + " not heard";
+              case Blocker.TooOld(var node, _) -> node.name() + " " + node.role() + " too old";
+            })
         .toList();
   }
 

@@ -123,14 +123,13 @@ public final class BackupHandler implements RequestHandler {
   private void begin(KeyValueStore member, String id, Moment now) {
     Taking taking = new Taking(--ticket, now);
     takings.put(id, taking);
-    member.read(
-        fate -> {
-          if (fate instanceof Fate.Done<Void>) {
-            freeze(member, taking.ticket);
-          } else {
-            takings.remove(id, taking);
-          }
-        });
+    member.read(fate -> {
+      if (fate instanceof Fate.Done<Void>) {
+        freeze(member, taking.ticket);
+      } else {
+        takings.remove(id, taking);
+      }
+    });
   }
 
   private void freeze(KeyValueStore member, long number) {

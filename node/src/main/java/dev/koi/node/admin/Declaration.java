@@ -61,14 +61,13 @@ public final class Declaration {
     this.dropped = dropped;
     this.nextSend = now;
     this.deadline = deadline;
-    groups.forEach(
-        (name, group) -> {
-          if (group.type() == GroupSpec.Type.PACKAGE) {
-            unread.add(name);
-          } else {
-            definitions.put(name, new Definition(group.spec()));
-          }
-        });
+    groups.forEach((name, group) -> {
+      if (group.type() == GroupSpec.Type.PACKAGE) {
+        unread.add(name);
+      } else {
+        definitions.put(name, new Definition(group.spec()));
+      }
+    });
   }
 
   /** Null while it is under way. */

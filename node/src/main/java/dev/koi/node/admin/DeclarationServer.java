@@ -132,13 +132,11 @@ public final class DeclarationServer {
   public DeclarationPlan preview(GroupsConfig next) {
     SortedMap<GroupName, Declarations.Definition> definitions = new TreeMap<>();
     next.sections()
-        .forEach(
-            (name, group) -> {
-              boolean isPackage = group.type() == GroupSpec.Type.PACKAGE; // its script is not asked
-              definitions.put(
-                  name,
-                  new Declarations.Definition(group.spec(), isPackage, group.leaseFromScript()));
-            });
+        .forEach((name, group) -> {
+          boolean isPackage = group.type() == GroupSpec.Type.PACKAGE; // its script is not asked
+          definitions.put(
+              name, new Declarations.Definition(group.spec(), isPackage, group.leaseFromScript()));
+        });
     SortedSet<GroupName> dropped =
         new TreeSet<>(cluster.self().configuration().groups().sections().keySet());
     dropped.removeAll(definitions.keySet());

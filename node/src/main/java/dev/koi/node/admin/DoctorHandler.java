@@ -117,10 +117,8 @@ public final class DoctorHandler implements RequestHandler {
                 faults.watchdogFailure(now),
                 SharedSettings.of(self.configuration()),
                 cluster.paths(now).stream()
-                    .filter(
-                        path ->
-                            path.origin() != Path.Origin.MULTICAST
-                                && !path.peer().equals(self.id()))
+                    .filter(path ->
+                        path.origin() != Path.Origin.MULTICAST && !path.peer().equals(self.id()))
                     .filter(this::isInUse)
                     .map(path -> link(path, now))
                     .toList(),

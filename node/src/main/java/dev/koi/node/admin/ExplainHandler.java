@@ -110,15 +110,14 @@ public final class ExplainHandler implements RequestHandler {
   private boolean answer(Waiting one, Moment now) {
     AtomicBoolean waits = new AtomicBoolean();
     one.reply()
-        .attempt(
-            () -> {
-              List<Impact> impacts = survey.ask(one.scope(), one.since(), one.until(), now);
-              Situation at = impacts == null ? null : cluster.situation(now);
-              waits.set(impacts == null);
-              if (impacts != null) {
-                tell(one.reply(), at == null ? null : simulate(one.request(), at, impacts));
-              }
-            });
+        .attempt(() -> {
+          List<Impact> impacts = survey.ask(one.scope(), one.since(), one.until(), now);
+          Situation at = impacts == null ? null : cluster.situation(now);
+          waits.set(impacts == null);
+          if (impacts != null) {
+            tell(one.reply(), at == null ? null : simulate(one.request(), at, impacts));
+          }
+        });
     return !waits.get();
   }
 

@@ -143,12 +143,11 @@ public final class GroupDeclarer {
   /** The groups that this node does not declare by itself, for {@code koi status}. */
   public List<String> withheld() {
     List<String> lines = new ArrayList<>();
-    misspelt.forEach(
-        (name, old) ->
-            lines.add(
-                ("group %s of koi.conf is not declared, since this node had group %s before; did"
-                        + " you mean %2$s? If not, `koi reconfigure` there declares it")
-                    .formatted(name, old)));
+    misspelt.forEach((name, old) ->
+        lines.add(
+            ("group %s of koi.conf is not declared, since this node had group %s before; did"
+                    + " you mean %2$s? If not, `koi reconfigure` there declares it")
+                .formatted(name, old)));
     return lines;
   }
 
@@ -203,14 +202,13 @@ public final class GroupDeclarer {
   private void readPackages(
       Declaration declaration, SortedMap<GroupName, GroupConfig> groups, Set<NodeName> all) {
     declaration.askedScripts = true;
-    groups.forEach(
-        (name, group) -> {
-          if (group.type() == GroupSpec.Type.PACKAGE) {
-            Set<NodeName> nodes =
-                group.runners().isEmpty() ? all : new LinkedHashSet<>(group.runners());
-            folders.readPackage(declaration.id, name, group.folder(), nodes);
-          }
-        });
+    groups.forEach((name, group) -> {
+      if (group.type() == GroupSpec.Type.PACKAGE) {
+        Set<NodeName> nodes =
+            group.runners().isEmpty() ? all : new LinkedHashSet<>(group.runners());
+        folders.readPackage(declaration.id, name, group.folder(), nodes);
+      }
+    });
   }
 
   public void scriptRead(Event.PackageRead read) {
@@ -318,14 +316,13 @@ public final class GroupDeclarer {
       return;
     }
     SortedMap<GroupName, GroupConfig> services = new TreeMap<>();
-    missing.forEach(
-        (name, group) -> {
-          if (group.type() == GroupSpec.Type.SCRIPT) {
-            services.put(name, group);
-          } else {
-            beginAutomatic(new TreeMap<>(Map.of(name, group)), now);
-          }
-        });
+    missing.forEach((name, group) -> {
+      if (group.type() == GroupSpec.Type.SCRIPT) {
+        services.put(name, group);
+      } else {
+        beginAutomatic(new TreeMap<>(Map.of(name, group)), now);
+      }
+    });
     if (!services.isEmpty()) {
       beginAutomatic(services, now);
     }

@@ -65,9 +65,8 @@ public final class ImpactSurvey {
         return null;
       }
     }
-    return scope.select(
-        each ->
-            Objects.requireNonNullElse(answer(each, since), unanswered(each, "no answer in time")));
+    return scope.select(each ->
+        Objects.requireNonNullElse(answer(each, since), unanswered(each, "no answer in time")));
   }
 
   /** The answers that have arrived since then. It asks no node. */

@@ -285,12 +285,11 @@ final class JoinServer {
     NodeName name = applicant.node().name();
     return JoinPolicy.meantToReplace(applicant, known).stream()
         .limit(1)
-        .map(
-            lost ->
-                ("the cluster had no node %s, so this one replaces nothing, and %s is still"
-                        + " missing. To take its place, run `koi member remove %s` in the cluster,"
-                        + " and join with a new token and `--name %s --replace --force`")
-                    .formatted(name, lost, name, lost))
+        .map(lost ->
+            ("the cluster had no node %s, so this one replaces nothing, and %s is still"
+                    + " missing. To take its place, run `koi member remove %s` in the cluster,"
+                    + " and join with a new token and `--name %s --replace --force`")
+                .formatted(name, lost, name, lost))
         .toList();
   }
 

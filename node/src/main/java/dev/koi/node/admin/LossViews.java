@@ -131,13 +131,11 @@ final class LossViews {
         sentences(loss, false, effect -> effect.service() == Loss.Service.STOPS);
     obstacles.addAll(writes(loss, false));
     forecast.troubleBeside(node).stream().map(this::text).distinct().forEach(obstacles::add);
-    failedDrills.forEach(
-        (group, failed) ->
-            failed.stream()
-                .filter(name -> !name.equals(node.card().name()))
-                .map(
-                    name -> "%s has failed a drill of %s; see `koi status`.".formatted(name, group))
-                .forEach(obstacles::add));
+    failedDrills.forEach((group, failed) ->
+        failed.stream()
+            .filter(name -> !name.equals(node.card().name()))
+            .map(name -> "%s has failed a drill of %s; see `koi status`.".formatted(name, group))
+            .forEach(obstacles::add));
     if (rollingOut) {
       obstacles.add("A roll-out is under way; `koi config history` shows it.");
     }
@@ -235,12 +233,11 @@ final class LossViews {
         .forEach(
             (group, effect) -> byEffect.computeIfAbsent(effect, _ -> new ArrayList<>()).add(group));
     List<String> sentences = new ArrayList<>();
-    byEffect.forEach(
-        (effect, groups) -> {
-          if (which.test(effect)) {
-            sentences.add(text(effect, GroupNames.list(groups), zone));
-          }
-        });
+    byEffect.forEach((effect, groups) -> {
+      if (which.test(effect)) {
+        sentences.add(text(effect, GroupNames.list(groups), zone));
+      }
+    });
     if (loss.control() == Loss.Control.NO_COMMITS) {
       sentences.add("No change could be committed, because the node would not be fenced.");
     } else if (loss.control() == Loss.Control.NO_QUORUM
@@ -284,12 +281,10 @@ final class LossViews {
     }
     loss.maxLags().values().stream()
         .max(Long::compare)
-        .ifPresent(
-            max ->
-                sentences.add(
-                    "%s may lose up to %s of writes; a drain loses none."
-                        .formatted(
-                            GroupNames.list(loss.maxLags().keySet()), LagAmounts.format(max))));
+        .ifPresent(max ->
+            sentences.add(
+                "%s may lose up to %s of writes; a drain loses none."
+                    .formatted(GroupNames.list(loss.maxLags().keySet()), LagAmounts.format(max))));
     return sentences;
   }
 

@@ -150,10 +150,9 @@ public final class PeerDeathHandler implements RequestHandler {
   private static boolean awaitsProof(NodeName peer, Situation at) {
     return PairGroups.heldBy(at.agreed(), peer).entrySet().stream()
         .filter(held -> !at.agreed().maintenance(held.getKey()))
-        .anyMatch(
-            held ->
-                held.getValue().timing().kind() == GroupClass.FENCE
-                    || !Elector.isEndedByTime(at, held.getKey()));
+        .anyMatch(held ->
+            held.getValue().timing().kind() == GroupClass.FENCE
+                || !Elector.isEndedByTime(at, held.getKey()));
   }
 
   private static Duration longestWait(NodeName peer, Situation at) {

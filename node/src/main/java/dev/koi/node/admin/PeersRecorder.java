@@ -93,10 +93,9 @@ final class PeersRecorder {
       Set<String> ofServices = serviceAddresses(now).keySet();
       List<Endpoint> dropped =
           before(voters).addresses().stream()
-              .filter(
-                  each ->
-                      !current.addresses().contains(each)
-                          && ofServices.contains(ResourceOwners.key(each)))
+              .filter(each ->
+                  !current.addresses().contains(each)
+                      && ofServices.contains(ResourceOwners.key(each)))
               .toList();
       jobs.<Optional<String>>run(
           job -> ports.files().savePeers(current, job),

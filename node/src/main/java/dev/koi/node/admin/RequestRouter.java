@@ -555,14 +555,13 @@ public final class RequestRouter {
         handler.onlyReads(request.command())
             ? new ReadReply(caller, faults, what(request), this::failure)
             : caller;
-    reply.attempt(
-        () -> {
-          try {
-            handler.handle(request, deadline, now, reply);
-          } catch (MalformedResponse e) {
-            reply.with(Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage())));
-          }
-        });
+    reply.attempt(() -> {
+      try {
+        handler.handle(request, deadline, now, reply);
+      } catch (MalformedResponse e) {
+        reply.with(Response.refused(Refusal.MALFORMED, String.valueOf(e.getMessage())));
+      }
+    });
   }
 
   /** This node's own view costs as much as the leader's. */

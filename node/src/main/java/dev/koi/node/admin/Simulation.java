@@ -217,10 +217,8 @@ final class Simulation {
       }
       if (lost.stream().anyMatch(peer -> Candidates.mayServe(before.fitness(peer, group)))
           && at.heard().peers().keySet().stream()
-              .noneMatch(
-                  id ->
-                      Candidates.mayServe(
-                          after.fitness(forecast.after().heard().peer(id), group)))) {
+              .noneMatch(id ->
+                  Candidates.mayServe(after.fitness(forecast.after().heard().peer(id), group)))) {
         warn(group, "No standby would be left for %s.");
       }
       List<Risk> known = risks(group, at);

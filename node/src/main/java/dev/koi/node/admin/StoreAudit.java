@@ -96,15 +96,14 @@ final class StoreAudit {
     if (periodEnds == null) {
       periodEnds = writes.isEmpty() ? null : now.plus(PERIOD);
     } else if (!now.isBefore(periodEnds)) {
-      writes.forEach(
-          (caller, count) -> {
-            if (count > WRITES_PER_PERIOD) {
-              log.accept(
-                  (count - WRITES_PER_PERIOD)
-                      + " more writes of keys in the last minute, by "
-                      + caller);
-            }
-          });
+      writes.forEach((caller, count) -> {
+        if (count > WRITES_PER_PERIOD) {
+          log.accept(
+              (count - WRITES_PER_PERIOD)
+                  + " more writes of keys in the last minute, by "
+                  + caller);
+        }
+      });
       writes.clear();
       periodEnds = null;
     }

@@ -48,13 +48,12 @@ public final class InProcessRequests {
             limit.toMillis(),
             TimeUnit.MILLISECONDS);
     var _ =
-        answer.whenComplete(
-            (_, _) -> {
-              timer.cancel(false);
-              if (waiting.remove(id) != null) {
-                daemon.accept(new Event.HungUp(id));
-              }
-            });
+        answer.whenComplete((_, _) -> {
+          timer.cancel(false);
+          if (waiting.remove(id) != null) {
+            daemon.accept(new Event.HungUp(id));
+          }
+        });
     waiting.put(
         id,
         line -> {

@@ -56,15 +56,14 @@ final class RenewalBatcher {
 
   List<Addressed> drain() {
     List<Addressed> out = new ArrayList<>();
-    waiting.forEach(
-        (key, batch) -> {
-          for (List<Renew> part : split(batch.renewals, (renew, _) -> size(renew.group()))) {
-            out.add(new Addressed(key.to(), new Message.RenewalBatch(part)));
-          }
-          for (List<Lease> part : split(batch.leases, RenewalBatcher::size)) {
-            out.add(new Addressed(key.to(), new Message.LeaseBatch(part)));
-          }
-        });
+    waiting.forEach((key, batch) -> {
+      for (List<Renew> part : split(batch.renewals, (renew, _) -> size(renew.group()))) {
+        out.add(new Addressed(key.to(), new Message.RenewalBatch(part)));
+      }
+      for (List<Lease> part : split(batch.leases, RenewalBatcher::size)) {
+        out.add(new Addressed(key.to(), new Message.LeaseBatch(part)));
+      }
+    });
     waiting.clear();
     return out;
   }

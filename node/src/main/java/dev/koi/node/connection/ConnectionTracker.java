@@ -118,12 +118,11 @@ public final class ConnectionTracker {
         }
       }
       case Sockets.Overflowed(long list) ->
-          groups.forEach(
-              (name, group) -> {
-                if (group.writes(list)) {
-                  warn("group " + name + " has more than the 20,000 connections that koi tracks");
-                }
-              });
+          groups.forEach((name, group) -> {
+            if (group.writes(list)) {
+              warn("group " + name + " has more than the 20,000 connections that koi tracks");
+            }
+          });
       case Sockets.Refused(String why) -> warn("koi-guard " + why);
       case Sockets.Lost(String why) -> {
         warn("koi-guard connections was lost, and is started again: " + why);

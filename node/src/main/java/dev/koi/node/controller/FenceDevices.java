@@ -130,25 +130,23 @@ public final class FenceDevices {
       }
     }
     List<Finding> findings = new ArrayList<>();
-    failed.forEach(
-        (words, names) ->
-            findings.add(
-                ProblemKind.FENCE_DEVICE_FAILING
-                    .of(
-                        subject(names) + " fails its test: " + words,
-                        "check the device, the network to it, and its address and login in section"
-                            + " fence; koi keeps testing it")
-                    .about(names)
-                    .noticeUnless(state.agreed().level() >= FeatureLevel.DERIVED_VERDICT)));
-    untested.forEach(
-        (why, names) ->
-            findings.add(
-                ProblemKind.FENCE_DEVICE_UNTESTED
-                    .of(
-                        subject(names) + " cannot be tested: " + why,
-                        "use a ClusterLabs agent; or test it yourself, and write"
-                            + " fence { monitor_interval 0s }")
-                    .about(names)));
+    failed.forEach((words, names) ->
+        findings.add(
+            ProblemKind.FENCE_DEVICE_FAILING
+                .of(
+                    subject(names) + " fails its test: " + words,
+                    "check the device, the network to it, and its address and login in section"
+                        + " fence; koi keeps testing it")
+                .about(names)
+                .noticeUnless(state.agreed().level() >= FeatureLevel.DERIVED_VERDICT)));
+    untested.forEach((why, names) ->
+        findings.add(
+            ProblemKind.FENCE_DEVICE_UNTESTED
+                .of(
+                    subject(names) + " cannot be tested: " + why,
+                    "use a ClusterLabs agent; or test it yourself, and write"
+                        + " fence { monitor_interval 0s }")
+                .about(names)));
     return findings;
   }
 

@@ -242,14 +242,12 @@ final class DaemonAssembly {
     PeerTracker peers = new PeerTracker(self, links);
     identities = peers.identities();
     state = new ClusterState(self, ports.clock(), links, memory, agreement, peers);
-    links.observeRoundTrips(
-        (id, took) -> {
-          Peer peer = state.heard().peer(id);
-          if (peer != null
-              && peer.card().distant() == self.isDistant()) { // no lease needs that link
-            delays.roundTrip(peer, took, ports.clock().now());
-          }
-        });
+    links.observeRoundTrips((id, took) -> {
+      Peer peer = state.heard().peer(id);
+      if (peer != null && peer.card().distant() == self.isDistant()) { // no lease needs that link
+        delays.roundTrip(peer, took, ports.clock().now());
+      }
+    });
     leases = new LeaseService(post, confirmer);
     heartbeats =
         new HeartbeatExchange(self, post, links, state, peers, agreement, confirmer, store);

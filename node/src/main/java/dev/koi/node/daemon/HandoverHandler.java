@@ -181,11 +181,10 @@ final class HandoverHandler implements RequestHandler {
   /** The successor has what is left of the leases. */
   private static boolean isFresh(HandoverState state, boolean choosy, Moment now) {
     return state.leases().values().stream()
-        .allMatch(
-            lease -> {
-              Duration limit = choosy ? JUST_ANSWERED : lease.timing().renew();
-              return now.heldSince(lease.answered()).compareTo(limit) <= 0;
-            });
+        .allMatch(lease -> {
+          Duration limit = choosy ? JUST_ANSWERED : lease.timing().renew();
+          return now.heldSince(lease.answered()).compareTo(limit) <= 0;
+        });
   }
 
   private void commit(Attempt current, HandoverState state) {

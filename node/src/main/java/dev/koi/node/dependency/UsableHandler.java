@@ -93,15 +93,14 @@ public final class UsableHandler implements RequestHandler {
   /** One for each node of the group. Its name stands for an address that is not known. */
   private List<String> addresses(GroupName group, Moment now) {
     return members.addresses(group, now).entrySet().stream()
-        .map(
-            node ->
-                Stream.concat(
-                        node.getValue().stream(),
-                        cluster.heard().named(node.getKey().text()).stream()
-                            .flatMap(peer -> reportedAddresses.apply(peer, now).stream()))
-                    .filter(address -> !address.contains("%"))
-                    .findFirst()
-                    .orElse(node.getKey().text()))
+        .map(node ->
+            Stream.concat(
+                    node.getValue().stream(),
+                    cluster.heard().named(node.getKey().text()).stream()
+                        .flatMap(peer -> reportedAddresses.apply(peer, now).stream()))
+                .filter(address -> !address.contains("%"))
+                .findFirst()
+                .orElse(node.getKey().text()))
         .toList();
   }
 }

@@ -60,17 +60,16 @@ final class DrillObserver {
     }
     poolers
         .all()
-        .forEach(
-            (place, each) -> {
-              if (isDue(each, now)) {
-                long ticket = probes.ticket();
-                each.begin(ticket, now);
-                var call =
-                    new ProbeCall(
-                        group, database, Step.POOLER, place.address(), name, place.port(), "");
-                run(each, ticket, call);
-              }
-            });
+        .forEach((place, each) -> {
+          if (isDue(each, now)) {
+            long ticket = probes.ticket();
+            each.begin(ticket, now);
+            var call =
+                new ProbeCall(
+                    group, database, Step.POOLER, place.address(), name, place.port(), "");
+            run(each, ticket, call);
+          }
+        });
   }
 
   private boolean isDue(ProbeSeries one, Moment now) {

@@ -187,14 +187,13 @@ public final class DrillTimer implements Component {
   @Override
   public List<Finding> findings() {
     return refusals.entrySet().stream()
-        .map(
-            refusal ->
-                ProblemKind.DRILL_REFUSED
-                    .of(
-                        "the scheduled drill of %s was refused: %s"
-                            .formatted(refusal.getKey(), refusal.getValue()),
-                        "koi tries again while a window is open; remove the cause if it lasts")
-                    .inGroup(refusal.getKey()))
+        .map(refusal ->
+            ProblemKind.DRILL_REFUSED
+                .of(
+                    "the scheduled drill of %s was refused: %s"
+                        .formatted(refusal.getKey(), refusal.getValue()),
+                    "koi tries again while a window is open; remove the cause if it lasts")
+                .inGroup(refusal.getKey()))
         .toList();
   }
 }

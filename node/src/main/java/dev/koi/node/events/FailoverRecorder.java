@@ -128,10 +128,9 @@ public final class FailoverRecorder {
       Moment recent = now.minus(KEPT_AFTER_REMOVAL);
       ofGroups
           .entrySet()
-          .removeIf(
-              events ->
-                  isRemoved.test(events.getKey())
-                      && events.getValue().stream().allMatch(told -> told.at().isBefore(recent)));
+          .removeIf(events ->
+              isRemoved.test(events.getKey())
+                  && events.getValue().stream().allMatch(told -> told.at().isBefore(recent)));
     }
     String latest = file.failure();
     if (latest != null && failure == null) {
@@ -175,11 +174,10 @@ public final class FailoverRecorder {
   public void endOutages(Predicate<GroupName> isRemoved, Instant date, Moment now) {
     List<Failover> ended =
         history.entries().stream()
-            .filter(
-                entry ->
-                    entry.end() == null
-                        && entry.removedAfter() == null
-                        && isRemoved.test(entry.group()))
+            .filter(entry ->
+                entry.end() == null
+                    && entry.removedAfter() == null
+                    && isRemoved.test(entry.group()))
             .map(entry -> entry.removedAt(date))
             .toList();
     if (!ended.isEmpty()) {
@@ -225,11 +223,10 @@ public final class FailoverRecorder {
     Set<String> kinds = Set.of(What.SUSPENDED.word(), What.RESUMED.word());
     for (Told resumed : List.copyOf(events)) {
       if (resumed.happening().what().equals(What.RESUMED.word())) {
-        events.removeIf(
-            told ->
-                kinds.contains(told.happening().what())
-                    && told.happening().subject().equals(resumed.happening().subject())
-                    && told.at().isBefore(resumed.at()));
+        events.removeIf(told ->
+            kinds.contains(told.happening().what())
+                && told.happening().subject().equals(resumed.happening().subject())
+                && told.at().isBefore(resumed.at()));
       }
     }
   }

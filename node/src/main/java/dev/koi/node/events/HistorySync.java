@@ -87,9 +87,8 @@ public final class HistorySync {
     Set<Long> known = new HashSet<>(request.known());
     List<Failover> missing =
         recorder.history().entries().stream()
-            .filter(
-                entry ->
-                    !known.contains(entry.digest()) && entry.id().compareTo(request.after()) > 0)
+            .filter(entry ->
+                !known.contains(entry.digest()) && entry.id().compareTo(request.after()) > 0)
             .sorted(Comparator.comparing(Failover::id))
             .toList();
     post.toBehindLeases(

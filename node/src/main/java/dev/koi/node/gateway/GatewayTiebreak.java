@@ -192,12 +192,11 @@ public final class GatewayTiebreak {
    */
   private GatewayVote vote(Moment now) {
     List<GroupName> free = new ArrayList<>();
-    watches.forEach(
-        (group, watch) -> {
-          if (watch.isFreeFor(longestWait(group))) {
-            free.add(group);
-          }
-        });
+    watches.forEach((group, watch) -> {
+      if (watch.isFreeFor(longestWait(group))) {
+        free.add(group);
+      }
+    });
     boolean displaced =
         pair.peer() == null
             && free.isEmpty()
@@ -282,20 +281,19 @@ public final class GatewayTiebreak {
     if (on != null) {
       withoutAddress.forEach(group -> findings.add(GatewayFindings.noAddress(group, on)));
     }
-    watches.forEach(
-        (group, watch) -> {
-          if (watch.isInUse() && !pair.peerHeard()) {
-            findings.add(GatewayFindings.inUse(group, watch.address()));
-          } else if (watch.missesMaster()) {
-            findings.add(
-                pair.peerLacks(group, watch.address())
-                    ? GatewayFindings.otherAddress(group, watch.address(), self.settings().name())
-                    : GatewayFindings.deaf(group, watch.address()));
-          } else if (watch.missesProbes()) {
-            boolean degrades = state.agreed().level() >= FeatureLevel.DERIVED_VERDICT;
-            findings.add(GatewayFindings.intercepted(watch.address(), degrades));
-          }
-        });
+    watches.forEach((group, watch) -> {
+      if (watch.isInUse() && !pair.peerHeard()) {
+        findings.add(GatewayFindings.inUse(group, watch.address()));
+      } else if (watch.missesMaster()) {
+        findings.add(
+            pair.peerLacks(group, watch.address())
+                ? GatewayFindings.otherAddress(group, watch.address(), self.settings().name())
+                : GatewayFindings.deaf(group, watch.address()));
+      } else if (watch.missesProbes()) {
+        boolean degrades = state.agreed().level() >= FeatureLevel.DERIVED_VERDICT;
+        findings.add(GatewayFindings.intercepted(watch.address(), degrades));
+      }
+    });
     return findings;
   }
 }

@@ -30,14 +30,13 @@ final class GuardTrial implements SelfCheck {
 
   @Override
   public void begin(Job<Optional<String>> job) {
-    worker.execute(
-        () -> {
-          running = job;
-          for (Watchman guard : guards) {
-            awaited.add(guard.index);
-            guard.send(Frame.toGuard('T', 0, 0));
-          }
-        });
+    worker.execute(() -> {
+      running = job;
+      for (Watchman guard : guards) {
+        awaited.add(guard.index);
+        guard.send(Frame.toGuard('T', 0, 0));
+      }
+    });
     worker.after(
         LIMIT,
         () -> {

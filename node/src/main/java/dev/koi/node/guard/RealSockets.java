@@ -100,12 +100,11 @@ public final class RealSockets implements Sockets, Companion.Listener, AutoClose
 
   @Override
   public void close() {
-    worker.execute(
-        () -> {
-          if (process != null) {
-            process.close();
-          }
-        });
+    worker.execute(() -> {
+      if (process != null) {
+        process.close();
+      }
+    });
     worker.close();
   }
 }

@@ -91,14 +91,13 @@ final class EventFeed {
     var _ =
         daemon
             .ask(request, LIMIT)
-            .thenAccept(
-                answer -> {
-                  var _ = thread.schedule(this::follow, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
-                  EventsView events = answer.response().events();
-                  if (events != null) {
-                    publish(events);
-                  }
-                });
+            .thenAccept(answer -> {
+              var _ = thread.schedule(this::follow, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+              EventsView events = answer.response().events();
+              if (events != null) {
+                publish(events);
+              }
+            });
   }
 
   /** After a change of leader or a restart the mark is void and events repeat; their ids tell. */

@@ -100,28 +100,26 @@ final class HealthChecks {
       PatroniRoutes.Route route, Map<String, List<String>> query) {
     return daemon
         .read(Request.ofGroup(Command.LOCAL, patroniGroup.text(), null), roleLimit)
-        .thenApply(
-            answer -> {
-              LocalView local = answer.response().local();
-              if (local == null) {
-                return PatroniRoutes.answer(false, PatroniRoutes.Database.UNKNOWN);
-              }
-              boolean hearsLeader = local.leader() != null && local.seen() >= local.quorum();
-              var database = PatroniRoutes.Database.of(local.lease(), hearsLeader);
-              return PatroniRoutes.answer(PatroniRoutes.passes(route, query, database), database);
-            });
+        .thenApply(answer -> {
+          LocalView local = answer.response().local();
+          if (local == null) {
+            return PatroniRoutes.answer(false, PatroniRoutes.Database.UNKNOWN);
+          }
+          boolean hearsLeader = local.leader() != null && local.seen() >= local.quorum();
+          var database = PatroniRoutes.Database.of(local.lease(), hearsLeader);
+          return PatroniRoutes.answer(PatroniRoutes.passes(route, query, database), database);
+        });
   }
 
   private CompletableFuture<HttpAnswer> ask(
       Request request, Duration limit, Function<LocalView, HttpAnswer> judge) {
     return daemon
         .read(request, limit)
-        .thenApply(
-            answer -> {
-              LocalView local = answer.response().local();
-              return local == null
-                  ? HttpAnswer.text(503, String.valueOf(answer.response().message()))
-                  : judge.apply(local);
-            });
+        .thenApply(answer -> {
+          LocalView local = answer.response().local();
+          return local == null
+              ? HttpAnswer.text(503, String.valueOf(answer.response().message()))
+              : judge.apply(local);
+        });
   }
 }

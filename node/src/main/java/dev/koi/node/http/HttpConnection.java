@@ -188,10 +188,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     Map<String, String> headers = new HashMap<>();
     request
         .headers()
-        .forEach(
-            h ->
-                headers.merge(
-                    h.getKey().toLowerCase(Locale.ROOT), h.getValue(), (a, b) -> a + "," + b));
+        .forEach(h ->
+            headers.merge(
+                h.getKey().toLowerCase(Locale.ROOT), h.getValue(), (a, b) -> a + "," + b));
     try {
       QueryStringDecoder uri = new QueryStringDecoder(request.uri());
       HttpCall call =
@@ -231,16 +230,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     var _ =
         router
             .apply(next.call())
-            .whenComplete(
-                (answer, failure) -> {
-                  if (closing) {
-                    return;
-                  }
-                  switch (failure == null ? answer : failed(next.call(), failure)) {
-                    case HttpAnswer.Whole whole -> send(whole, next.keepAlive());
-                    case HttpAnswer.Stream stream -> send(stream);
-                  }
-                });
+            .whenComplete((answer, failure) -> {
+              if (closing) {
+                return;
+              }
+              switch (failure == null ? answer : failed(next.call(), failure)) {
+                case HttpAnswer.Whole whole -> send(whole, next.keepAlive());
+                case HttpAnswer.Stream stream -> send(stream);
+              }
+            });
   }
 
   private HttpAnswer failed(HttpCall call, Throwable failure) {
@@ -319,15 +317,14 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     budget.addUnsent(bytes);
     channel
         .writeAndFlush(message)
-        .addListener(
-            result -> {
-              budget.addUnsent(-bytes);
-              if (result.isSuccess()) {
-                then.run();
-              } else {
-                close();
-              }
-            });
+        .addListener(result -> {
+          budget.addUnsent(-bytes);
+          if (result.isSuccess()) {
+            then.run();
+          } else {
+            close();
+          }
+        });
   }
 
   private void expectRequest() {
@@ -381,10 +378,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
   private void finish() {
     SslHandler tls = channel.pipeline().get(SslHandler.class);
     var flushed = tls == null ? channel.newSucceededFuture() : tls.closeOutbound();
-    flushed.addListener(
-        _ -> {
-          var _ = channel.shutdownOutput();
-        });
+    flushed.addListener(_ -> {
+      var _ = channel.shutdownOutput();
+    });
     setTimer(LINGER, this::close);
   }
 

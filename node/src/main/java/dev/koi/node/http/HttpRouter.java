@@ -155,12 +155,11 @@ final class HttpRouter {
       Function<TokenVerifier.Accepted, CompletableFuture<HttpAnswer>> then) {
     return tokens
         .check(call, role)
-        .thenCompose(
-            result ->
-                switch (result) {
-                  case TokenVerifier.Accepted token -> then.apply(token);
-                  case TokenVerifier.Denied(HttpAnswer.Whole answer) -> completedFuture(answer);
-                });
+        .thenCompose(result ->
+            switch (result) {
+              case TokenVerifier.Accepted token -> then.apply(token);
+              case TokenVerifier.Denied(HttpAnswer.Whole answer) -> completedFuture(answer);
+            });
   }
 
   private CompletableFuture<HttpAnswer> command(
@@ -201,33 +200,31 @@ final class HttpRouter {
     var wants =
         new EventFeed.Subscription(
             event -> matches(event, request), last, call.header("last-event-id"));
-    return new HttpAnswer.Stream(
-        sink -> {
-          Runnable unsubscribe = events.subscribe(wants, sink);
-          Future<?> recheck =
-              thread.scheduleWithFixedDelay(
-                  () -> closeIfRevoked(call, sink),
-                  TOKEN_RECHECK_SECONDS,
-                  TOKEN_RECHECK_SECONDS,
-                  TimeUnit.SECONDS);
-          return () -> {
-            recheck.cancel(false);
-            unsubscribe.run();
-          };
-        });
+    return new HttpAnswer.Stream(sink -> {
+      Runnable unsubscribe = events.subscribe(wants, sink);
+      Future<?> recheck =
+          thread.scheduleWithFixedDelay(
+              () -> closeIfRevoked(call, sink),
+              TOKEN_RECHECK_SECONDS,
+              TOKEN_RECHECK_SECONDS,
+              TimeUnit.SECONDS);
+      return () -> {
+        recheck.cancel(false);
+        unsubscribe.run();
+      };
+    });
   }
 
   private void closeIfRevoked(HttpCall call, HttpAnswer.Sink sink) {
     var _ =
         tokens
             .check(call, TokenRole.VIEWER)
-            .thenAccept(
-                result -> {
-                  if (result instanceof TokenVerifier.Denied denied
-                      && denied.answer().status() == 401) {
-                    sink.close();
-                  }
-                });
+            .thenAccept(result -> {
+              if (result instanceof TokenVerifier.Denied denied
+                  && denied.answer().status() == 401) {
+                sink.close();
+              }
+            });
   }
 
   private static boolean matches(EventView event, Request request) {

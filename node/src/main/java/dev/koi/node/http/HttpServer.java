@@ -114,11 +114,10 @@ final class HttpServer implements AutoCloseable {
    * @param names of this node
    */
   void configure(Configuration configuration, List<String> names) {
-    thread.execute(
-        () -> {
-          serve(configuration, names, identity(configuration));
-          listen(configuration);
-        });
+    thread.execute(() -> {
+      serve(configuration, names, identity(configuration));
+      listen(configuration);
+    });
   }
 
   private void renewIdentity() {
@@ -219,27 +218,26 @@ final class HttpServer implements AutoCloseable {
                 })
             .bind(new InetSocketAddress(endpoint.host(), endpoint.port()));
     listeners.put(listener, binding.channel());
-    binding.addListener(
-        result -> {
-          if (result.isSuccess()) {
-            int port = ((InetSocketAddress) binding.channel().localAddress()).getPort();
-            String bound = listener.describe(new Configuration.Endpoint(endpoint.host(), port));
-            log(endpoint.text(), Journal.Level.INFO, "HTTP listens on " + bound);
-          } else {
-            listeners.remove(listener);
-            listenLater();
-            String cause = result.cause().getMessage();
-            log(
-                endpoint.text(),
-                Journal.Level.ERROR,
-                "Cannot listen for HTTP on %s (%s): %s. Trying again every %d s"
-                    .formatted(
-                        endpoint.text(),
-                        listener.key(),
-                        cause == null ? "unknown host" : cause,
-                        BIND_SECONDS));
-          }
-        });
+    binding.addListener(result -> {
+      if (result.isSuccess()) {
+        int port = ((InetSocketAddress) binding.channel().localAddress()).getPort();
+        String bound = listener.describe(new Configuration.Endpoint(endpoint.host(), port));
+        log(endpoint.text(), Journal.Level.INFO, "HTTP listens on " + bound);
+      } else {
+        listeners.remove(listener);
+        listenLater();
+        String cause = result.cause().getMessage();
+        log(
+            endpoint.text(),
+            Journal.Level.ERROR,
+            "Cannot listen for HTTP on %s (%s): %s. Trying again every %d s"
+                .formatted(
+                    endpoint.text(),
+                    listener.key(),
+                    cause == null ? "unknown host" : cause,
+                    BIND_SECONDS));
+      }
+    });
   }
 
   private void accept(SocketChannel channel, boolean patroni) {

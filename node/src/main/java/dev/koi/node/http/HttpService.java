@@ -49,13 +49,12 @@ public final class HttpService implements AutoCloseable {
           new ThreadPoolExecutor(0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), threads);
     }
     if (starter != null) {
-      starter.execute(
-          () -> {
-            if (server == null) {
-              server = new HttpServer(requests, measurements, scrapes, HttpLimits.DEFAULT, journal);
-            }
-            server.configure(configuration, names(name));
-          });
+      starter.execute(() -> {
+        if (server == null) {
+          server = new HttpServer(requests, measurements, scrapes, HttpLimits.DEFAULT, journal);
+        }
+        server.configure(configuration, names(name));
+      });
     }
   }
 
@@ -72,12 +71,11 @@ public final class HttpService implements AutoCloseable {
   @Override
   public void close() {
     if (starter != null) {
-      starter.execute(
-          () -> {
-            if (server != null) {
-              server.close();
-            }
-          });
+      starter.execute(() -> {
+        if (server != null) {
+          server.close();
+        }
+      });
       starter.shutdown();
     }
   }

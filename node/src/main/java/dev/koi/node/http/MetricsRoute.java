@@ -63,24 +63,22 @@ final class MetricsRoute {
     boolean withTest = readers.isTesting();
     return scrapes
         .get("metrics", this::collect)
-        .thenApply(
-            answer -> {
-              if (answer.status() == 200) {
-                readers.served(withTest);
-              }
-              return answer;
-            });
+        .thenApply(answer -> {
+          if (answer.status() == 200) {
+            readers.served(withTest);
+          }
+          return answer;
+        });
   }
 
   private CompletableFuture<HttpAnswer.Whole> collect() {
     CompletableFuture<DaemonAnswer> own = daemon.ask(Request.of(Command.LOCAL).summarized(), LIMIT);
     return daemon
         .ask(Request.of(Command.STATUS).summarized(), LIMIT)
-        .thenCompose(
-            status ->
-                countFailovers(status)
-                    .thenCompose(_ -> own)
-                    .thenCompose(local -> complete(status, local)));
+        .thenCompose(status ->
+            countFailovers(status)
+                .thenCompose(_ -> own)
+                .thenCompose(local -> complete(status, local)));
   }
 
   /** The history is large, so it is read only when an epoch or a master has changed. */
@@ -101,14 +99,13 @@ final class MetricsRoute {
         new ExplainRequest(Math.min(ExplainRequest.MOST, 50 + masters.size()), null);
     return daemon
         .ask(Request.ofExplain(Command.FAILOVERS, null, null, which), LIMIT)
-        .thenAccept(
-            reply -> {
-              FailoversView history = reply.response().failovers();
-              historyIsCounted = last && history != null;
-              if (history != null) {
-                metrics.record(history);
-              }
-            });
+        .thenAccept(reply -> {
+          FailoversView history = reply.response().failovers();
+          historyIsCounted = last && history != null;
+          if (history != null) {
+            metrics.record(history);
+          }
+        });
   }
 
   private CompletableFuture<HttpAnswer.Whole> complete(DaemonAnswer answer, DaemonAnswer own) {
@@ -120,9 +117,8 @@ final class MetricsRoute {
     List<LeaseView> leases = new ArrayList<>();
     CompletableFuture<?>[] asked =
         status.groups().stream()
-            .filter(
-                group ->
-                    self.name().equals(group.master()) || self.name().equals(group.lastHolder()))
+            .filter(group ->
+                self.name().equals(group.master()) || self.name().equals(group.lastHolder()))
             .map(group -> daemon.ask(Request.ofGroup(Command.LOCAL, group.name(), null), LIMIT))
             .map(local -> local.thenAccept(reply -> addLease(reply, leases)))
             .toArray(CompletableFuture[]::new);
@@ -149,11 +145,10 @@ final class MetricsRoute {
     ExplainRequest all = new ExplainRequest(null, ExplainRequest.ALL);
     return daemon
         .ask(Request.ofExplain(Command.SIMULATE, null, null, all), LIMIT)
-        .thenApply(
-            answer -> {
-              SimulationView view = answer.response().simulate();
-              return view == null ? List.of() : view.losses();
-            });
+        .thenApply(answer -> {
+          SimulationView view = answer.response().simulate();
+          return view == null ? List.of() : view.losses();
+        });
   }
 
   private static void addLease(DaemonAnswer answer, List<LeaseView> leases) {

@@ -57,16 +57,13 @@ final class SharedRounds<K, V> {
     var _ =
         round
             .get()
-            .whenComplete(
-                (value, failure) -> {
-                  int bytes = failure == null ? size.applyAsInt(value) : 0;
-                  long pause =
-                      Math.min(MIN_PAUSE_MILLIS + bytes / BYTES_PER_PAUSE_MILLI, MAX_PAUSE_MILLIS);
-                  var _ = thread.schedule(again, pause, TimeUnit.MILLISECONDS);
-                  boolean _ =
-                      failure == null
-                          ? result.complete(value)
-                          : result.completeExceptionally(failure);
-                });
+            .whenComplete((value, failure) -> {
+              int bytes = failure == null ? size.applyAsInt(value) : 0;
+              long pause =
+                  Math.min(MIN_PAUSE_MILLIS + bytes / BYTES_PER_PAUSE_MILLI, MAX_PAUSE_MILLIS);
+              var _ = thread.schedule(again, pause, TimeUnit.MILLISECONDS);
+              boolean _ =
+                  failure == null ? result.complete(value) : result.completeExceptionally(failure);
+            });
   }
 }

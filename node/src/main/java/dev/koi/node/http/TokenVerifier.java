@@ -87,15 +87,14 @@ final class TokenVerifier {
     KvRequest question = KvRequest.of(key);
     return daemon
         .read(Request.ofStore(Command.KV_GET, question), LEADER_LIMIT)
-        .thenCompose(
-            answer -> {
-              if (isConclusive(answer.response())) {
-                return CompletableFuture.completedFuture(answer);
-              }
-              return check.needed() == TokenRole.VIEWER
-                  ? daemon.read(Request.ofStore(Command.KV_GET, question.staleToo()), DAEMON_LIMIT)
-                  : daemon.read(Request.ofStore(Command.KV_GET, question), DAEMON_LIMIT);
-            })
+        .thenCompose(answer -> {
+          if (isConclusive(answer.response())) {
+            return CompletableFuture.completedFuture(answer);
+          }
+          return check.needed() == TokenRole.VIEWER
+              ? daemon.read(Request.ofStore(Command.KV_GET, question.staleToo()), DAEMON_LIMIT)
+              : daemon.read(Request.ofStore(Command.KV_GET, question), DAEMON_LIMIT);
+        })
         .thenApply(answer -> judge(check, key, answer.response()));
   }
 

@@ -75,16 +75,15 @@ final class AddressReview {
         new AddressChecks(plan.node.guard())
             .review(List.copyOf(addresses.keySet()), probeTime, routed);
     found.misfits().forEach(plan::caution);
-    addresses.forEach(
-        (address, service) -> {
-          String cause = found.taken().get(address.cidr());
-          if (cause != null) {
-            var taken =
-                new TakenAddress(service.group(), service.change().service(), address.key(), cause);
-            plan.taken.add(taken);
-            plan.caution(taken.caution());
-          }
-        });
+    addresses.forEach((address, service) -> {
+      String cause = found.taken().get(address.cidr());
+      if (cause != null) {
+        var taken =
+            new TakenAddress(service.group(), service.change().service(), address.key(), cause);
+        plan.taken.add(taken);
+        plan.caution(taken.caution());
+      }
+    });
   }
 
   private void noteInstalled(ServiceOptions options) {

@@ -56,9 +56,8 @@ final class ConversionPlan {
   static CopyPlan copyPlan(LocalNode node, Target target, Definition wanted) throws IOException {
     GroupName group = Objects.requireNonNull(Objects.requireNonNull(target.operation()).group());
     CopyPlan plan = new CopyPlan(node, target, wanted, group::equals);
-    plan.services.removeIf(
-        service ->
-            service.wanted() == null || service.wanted().conf().options().replication() == null);
+    plan.services.removeIf(service ->
+        service.wanted() == null || service.wanted().conf().options().replication() == null);
     return plan;
   }
 

@@ -153,9 +153,8 @@ final class CopyPlan {
 
   List<GroupChange> groups() {
     Map<GroupName, List<ServiceChange>> byGroup = new TreeMap<>();
-    services.forEach(
-        service ->
-            byGroup.computeIfAbsent(service.group(), _ -> new ArrayList<>()).add(service.change()));
+    services.forEach(service ->
+        byGroup.computeIfAbsent(service.group(), _ -> new ArrayList<>()).add(service.change()));
     return byGroup.entrySet().stream().map(e -> new GroupChange(e.getKey(), e.getValue())).toList();
   }
 

@@ -148,10 +148,9 @@ final class FileChanges {
       }
     }
     dropped.addAll(unedited);
-    dropped.removeIf(
-        name ->
-            firstNonFolder(name) != null
-                || Files.isDirectory(folder.resolve(name), LinkOption.NOFOLLOW_LINKS));
+    dropped.removeIf(name ->
+        firstNonFolder(name) != null
+            || Files.isDirectory(folder.resolve(name), LinkOption.NOFOLLOW_LINKS));
   }
 
   /** The file or link that stands where this name needs a folder; null if none does. */

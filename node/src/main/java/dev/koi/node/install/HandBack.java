@@ -219,11 +219,10 @@ final class HandBack {
     report.steps.add("move its folder to " + place);
     String storage = names(members.stream().filter(other -> mayUseStorage(self, other)));
     if (!storage.isEmpty()) {
-      starts.forEach(
-          command ->
-              report.left.add(
-                  "when %s is handed back and available, run: %s"
-                      .formatted(storage, HandBackReport.typed(command))));
+      starts.forEach(command ->
+          report.left.add(
+              "when %s is handed back and available, run: %s"
+                  .formatted(storage, HandBackReport.typed(command))));
       starts.clear();
       startedUnit = null;
     }

@@ -47,12 +47,11 @@ record LocalNode(
         .forEach((group, folder) -> folders.put(new GroupName(group), folder.normalize()));
     folders
         .keySet()
-        .removeIf(
-            group -> {
-              GroupConfig section = configuration.groups().sections().get(group);
-              return !configuration.node().runner()
-                  || (section != null && !section.spec().allows(name()));
-            });
+        .removeIf(group -> {
+          GroupConfig section = configuration.groups().sections().get(group);
+          return !configuration.node().runner()
+              || (section != null && !section.spec().allows(name()));
+        });
     return folders;
   }
 }

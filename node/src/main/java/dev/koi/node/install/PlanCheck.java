@@ -339,17 +339,16 @@ final class PlanCheck {
       List<Mistake> found =
           new ArrayList<>(ServiceConflicts.withConfiguration(conf, service.group(), configuration));
       NestedMounts mounts = new NestedMounts();
-      all.forEach(
-          (group, confs) -> {
-            Map<String, ServiceConf> others = new TreeMap<>(confs);
-            others.remove(service.place());
-            found.addAll(
-                group.equals(service.group())
-                    ? ServiceConflicts.inGroup(conf, others)
-                    : ServiceConflicts.sharedResources(conf, others));
-            mounts.add(group, NestedMounts.declared(configuration, group));
-            others.values().forEach(other -> mounts.add(group, NestedMounts.of(other.options())));
-          });
+      all.forEach((group, confs) -> {
+        Map<String, ServiceConf> others = new TreeMap<>(confs);
+        others.remove(service.place());
+        found.addAll(
+            group.equals(service.group())
+                ? ServiceConflicts.inGroup(conf, others)
+                : ServiceConflicts.sharedResources(conf, others));
+        mounts.add(group, NestedMounts.declared(configuration, group));
+        others.values().forEach(other -> mounts.add(group, NestedMounts.of(other.options())));
+      });
       Stream.concat(
               found.stream().map(Mistake::text),
               mounts.conflicts(service.group(), NestedMounts.of(conf.options())).stream())

@@ -89,11 +89,10 @@ final class RunningUnits {
   private static List<String> active(List<UnitFacts> units) {
     return units.stream()
         .limit(units.getFirst().id().endsWith(".timer") ? 1 : units.size())
-        .filter(
-            unit ->
-                unit.isActive()
-                    || unit.activeState().equals("reloading")
-                    || (unit.equals(units.getFirst()) && unit.activeState().equals("activating")))
+        .filter(unit ->
+            unit.isActive()
+                || unit.activeState().equals("reloading")
+                || (unit.equals(units.getFirst()) && unit.activeState().equals("activating")))
         .map(UnitFacts::id)
         .toList();
   }

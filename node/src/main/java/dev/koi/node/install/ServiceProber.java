@@ -130,19 +130,18 @@ public final class ServiceProber implements Prober, AutoCloseable {
 
   /** Removes in the background the copies of the drills that the last daemon could not finish. */
   public void discardLeftovers(Consumer<String> warnings) {
-    threads.execute(
-        () -> {
-          try {
-            // The script of a daemon that was killed may still be at work.
-            for (Consumer<String> log = warnings; !tryDiscardLeftovers(log); log = _ -> {}) {
-              Thread.sleep(DISCARD_RETRY);
-            }
-          } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-          } catch (IOException e) {
-            warnings.accept("Cannot look for the copies of unfinished drills: " + Words.of(e));
-          }
-        });
+    threads.execute(() -> {
+      try {
+        // The script of a daemon that was killed may still be at work.
+        for (Consumer<String> log = warnings; !tryDiscardLeftovers(log); log = _ -> {}) {
+          Thread.sleep(DISCARD_RETRY);
+        }
+      } catch (InterruptedException _) {
+        Thread.currentThread().interrupt();
+      } catch (IOException e) {
+        warnings.accept("Cannot look for the copies of unfinished drills: " + Words.of(e));
+      }
+    });
   }
 
   /** Returns whether none is left. It blocks. */
@@ -201,9 +200,8 @@ public final class ServiceProber implements Prober, AutoCloseable {
                   Stream.concat(
                           all.awaited().stream(),
                           one.awaited().stream()
-                              .map(
-                                  what ->
-                                      call.step().prepares() ? service.name() + ": " + what : what))
+                              .map(what ->
+                                  call.step().prepares() ? service.name() + ": " + what : what))
                       .toList())
               .of(service.name())
               .withUnchecked(one.unchecked())

@@ -137,11 +137,10 @@ final class StallNotes {
         && options.type() instanceof ServiceType.Systemd(String unit)
         && Systemctl.isAvailable()) {
       Systemctl.shortWatchdog(unit)
-          .ifPresent(
-              setting ->
-                  note(
-                      "%s has %s, so systemd may end it if a suspension lasts half that long"
-                          .formatted(unit, setting)));
+          .ifPresent(setting ->
+              note(
+                  "%s has %s, so systemd may end it if a suspension lasts half that long"
+                      .formatted(unit, setting)));
     }
   }
 

@@ -60,10 +60,9 @@ record UnitRelease(List<String> disable, List<String> generated) {
   static List<String> warnings(ServiceUnits service) {
     return service.units().stream()
         .filter(unit -> service.kind() != Kind.OTHER_ROLE && unit.wanted())
-        .map(
-            unit ->
-                "koi no longer blocks %s, so systemd may start it on each node, as at boot"
-                    .formatted(unit.id()))
+        .map(unit ->
+            "koi no longer blocks %s, so systemd may start it on each node, as at boot"
+                .formatted(unit.id()))
         .toList();
   }
 }

@@ -49,16 +49,12 @@ record UpgradeCheck(UpgradeOffer offer, List<String> notes) {
     String[] words = ways.isEmpty() ? new String[0] : ways.getLast().split(" ", -1);
     Upgrade.Way way =
         Stream.of(Upgrade.Way.values())
-            .filter(
-                each ->
-                    words.length == 2
-                        && each.word().equals(words[0])
-                        && Upgrade.isVersion(words[1]))
+            .filter(each ->
+                words.length == 2 && each.word().equals(words[0]) && Upgrade.isVersion(words[1]))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new TemplateException(
-                        "its script upgrade prints no line `KOI_UPGRADE WAY VERSION`"));
+            .orElseThrow(() ->
+                new TemplateException(
+                    "its script upgrade prints no line `KOI_UPGRADE WAY VERSION`"));
     return new UpgradeCheck(
         new UpgradeOffer(
             node.name(),

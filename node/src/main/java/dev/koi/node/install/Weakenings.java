@@ -104,13 +104,12 @@ final class Weakenings {
     before
         .groups()
         .sections()
-        .forEach(
-            (group, was) -> {
-              GroupConfig next = after.groups().sections().get(group);
-              if (next != null) {
-                groupClass(group, was.lease().kind(), next.lease().kind());
-              }
-            });
+        .forEach((group, was) -> {
+          GroupConfig next = after.groups().sections().get(group);
+          if (next != null) {
+            groupClass(group, was.lease().kind(), next.lease().kind());
+          }
+        });
     Configuration.Fence fence = before.fence();
     Configuration.Fence nextFence = after.fence();
     note(fence != null && nextFence == null, "no node can be fenced any more");

@@ -312,10 +312,8 @@ final class StateGauges {
     GaugeSnapshot.Builder gauge = GaugeSnapshot.builder().name(name).help(family.help());
     family
         .values()
-        .forEach(
-            (labels, value) ->
-                gauge.dataPoint(
-                    GaugeDataPointSnapshot.builder().labels(labels).value(value).build()));
+        .forEach((labels, value) ->
+            gauge.dataPoint(GaugeDataPointSnapshot.builder().labels(labels).value(value).build()));
     return gauge.build();
   }
 }

@@ -144,14 +144,13 @@ public final class PrepareRequests {
     if (ofShutdown.entrySet().stream().anyMatch(e -> isAwaited(e.getKey(), e.getValue(), now))) {
       return false;
     }
-    ofShutdown.forEach(
-        (group, move) -> {
-          if (!move.isComplete(now)) {
-            diary.warn(
-                "Stopping the master of %s although %s %s"
-                    .formatted(group, cluster.nameOf(move.cause().node()), move.cause().words()));
-          }
-        });
+    ofShutdown.forEach((group, move) -> {
+      if (!move.isComplete(now)) {
+        diary.warn(
+            "Stopping the master of %s although %s %s"
+                .formatted(group, cluster.nameOf(move.cause().node()), move.cause().words()));
+      }
+    });
     ofShutdown.clear();
     agent.close();
     return true;

@@ -138,9 +138,8 @@ record AlertConditions(
   private static String problems(List<StatusView.Problem> problems) {
     return problems.stream()
             .limit(MAX_PROBLEMS)
-            .map(
-                problem ->
-                    (problem.node() == null ? "" : problem.node() + ": ") + problem.text() + "\n")
+            .map(problem ->
+                (problem.node() == null ? "" : problem.node() + ": ") + problem.text() + "\n")
             .collect(Collectors.joining())
         + "`koi status` lists each problem with its next step.";
   }

@@ -35,23 +35,21 @@ final class AlertTracker {
     // An earlier run of this daemon may have fired these, and they would last for an hour.
     conditions
         .healthy()
-        .forEach(
-            (id, text) -> {
-              if (judged.add(id)) {
-                resolved.putIfAbsent(id, new Alert(id, text, now, now));
-              }
-            });
+        .forEach((id, text) -> {
+          if (judged.add(id)) {
+            resolved.putIfAbsent(id, new Alert(id, text, now, now));
+          }
+        });
     if (conditions.complete()) {
       judged.removeIf(id -> !conditions.healthy().containsKey(id) && !faults.containsKey(id));
     }
 
     List<Alert> alerts = new ArrayList<>(resolved.values());
-    faults.forEach(
-        (id, fault) -> {
-          if (fault.firing()) {
-            alerts.add(new Alert(id, fault.text(), fault.since(), null));
-          }
-        });
+    faults.forEach((id, fault) -> {
+      if (fault.firing()) {
+        alerts.add(new Alert(id, fault.text(), fault.since(), null));
+      }
+    });
     // A node that is cut off must not contradict those that see the cluster.
     alerts.removeIf(alert -> !conditions.knows(alert.id()));
     return alerts;

@@ -69,16 +69,13 @@ final class Alerting implements AutoCloseable {
         requests
             .ask(Request.of(Command.STATUS).summarized(), LIMIT, thread)
             .thenAccept(this::take)
-            .whenComplete(
-                (_, failure) -> {
-                  if (failure != null) {
-                    journal.say(
-                        Journal.Level.WARN, "Cannot read the status for alerts: " + failure);
-                  }
-                  var _ =
-                      thread.schedule(
-                          () -> poll(thread), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-                });
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                journal.say(Journal.Level.WARN, "Cannot read the status for alerts: " + failure);
+              }
+              var _ =
+                  thread.schedule(() -> poll(thread), INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+            });
   }
 
   private void take(String line) {

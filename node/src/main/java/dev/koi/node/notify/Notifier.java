@@ -91,16 +91,15 @@ public final class Notifier implements AutoCloseable {
         requests
             .ask(request, LIMIT, executor)
             .thenAccept(line -> take(line, since))
-            .whenComplete(
-                (_, failure) -> {
-                  if (failure != null) {
-                    journal.say(
-                        Journal.Level.WARN, "Cannot read the events for notifications: " + failure);
-                  }
-                  var _ =
-                      executor.schedule(
-                          () -> follow(executor, since), PAUSE.toMillis(), TimeUnit.MILLISECONDS);
-                });
+            .whenComplete((_, failure) -> {
+              if (failure != null) {
+                journal.say(
+                    Journal.Level.WARN, "Cannot read the events for notifications: " + failure);
+              }
+              var _ =
+                  executor.schedule(
+                      () -> follow(executor, since), PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+            });
   }
 
   /** Events repeat when the node that answers has changed or restarted; their ids tell. */
@@ -141,14 +140,13 @@ public final class Notifier implements AutoCloseable {
     List<Receiver> wanted = Receiver.all(config, hooks);
     queues
         .entrySet()
-        .removeIf(
-            entry -> {
-              boolean gone = !wanted.contains(entry.getKey());
-              if (gone) {
-                entry.getValue().close();
-              }
-              return gone;
-            });
+        .removeIf(entry -> {
+          boolean gone = !wanted.contains(entry.getKey());
+          if (gone) {
+            entry.getValue().close();
+          }
+          return gone;
+        });
     for (Receiver receiver : wanted) {
       queues.computeIfAbsent(
           receiver,
@@ -176,12 +174,11 @@ public final class Notifier implements AutoCloseable {
   public void close() {
     ScheduledExecutorService executor = thread;
     if (executor != null) {
-      executor.execute(
-          () -> {
-            queues.values().forEach(DeliveryQueue::close);
-            alerting.close();
-            executor.shutdownNow();
-          });
+      executor.execute(() -> {
+        queues.values().forEach(DeliveryQueue::close);
+        alerting.close();
+        executor.shutdownNow();
+      });
     }
   }
 }

@@ -109,11 +109,10 @@ public final class TestAlert {
 
   private void begin(String receiver, Delivery delivery) {
     FutureTask<Boolean> task =
-        new FutureTask<>(
-            () -> {
-              delivery.attempt();
-              return true;
-            });
+        new FutureTask<>(() -> {
+          delivery.attempt();
+          return true;
+        });
     running.add(new Running(receiver, task));
     new BackgroundThreads("koi-delivery").newThread(task).start();
   }

@@ -30,11 +30,10 @@ public final class BackgroundThreads implements ThreadFactory {
         .name(name)
         .daemon()
         .stackSize(STACK_BYTES)
-        .unstarted(
-            () -> {
-              useNormalPriority();
-              task.run();
-            });
+        .unstarted(() -> {
+          useNormalPriority();
+          task.run();
+        });
   }
 
   /**

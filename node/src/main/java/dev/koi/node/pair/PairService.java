@@ -201,12 +201,10 @@ public final class PairService {
     Agreed old =
         RecoveredState.replay(facts.raft().snapshot(), facts.raft().log()).image().agreed();
     PairGroups.heldBy(old, peer)
-        .forEach(
-            (group, holder) ->
-                diary.noteAbout(
-                    peer,
-                    new ElectorReason.Released(
-                        group, old.group(group).epoch(), holder.node(), proof)));
+        .forEach((group, holder) ->
+            diary.noteAbout(
+                peer,
+                new ElectorReason.Released(group, old.group(group).epoch(), holder.node(), proof)));
   }
 
   public List<Finding> findings(Moment now) {

@@ -98,12 +98,11 @@ final class FirewallProofs {
             .map(each -> Integer.valueOf(each.number()))
             .collect(Collectors.toSet());
     // The definition may have changed, and a node at another site has other addresses.
-    one.clients.retain(
-        each ->
-            ports.contains(each.port())
-                && (addresses.isEmpty()
-                    ? each.address().isEmpty()
-                    : addresses.contains(each.address())));
+    one.clients.retain(each ->
+        ports.contains(each.port())
+            && (addresses.isEmpty()
+                ? each.address().isEmpty()
+                : addresses.contains(each.address())));
     Set<String> nodes =
         probes.nodeAddresses(now).stream()
             .map(each -> Leftover.named(each).key())
@@ -161,13 +160,12 @@ final class FirewallProofs {
   /** A group without clients has none, and a first client does not end OK until it is tried. */
   List<Evidence> evidence() {
     List<Evidence> all = new ArrayList<>();
-    groups.forEach(
-        (group, one) -> {
-          Evidence evidence = one.proof.evidence(Evidence.Kind.FIREWALL, group, "");
-          if (one.reported && evidence.outcome() != Evidence.Outcome.PENDING) {
-            all.add(evidence.withClients(one.clients.counted()));
-          }
-        });
+    groups.forEach((group, one) -> {
+      Evidence evidence = one.proof.evidence(Evidence.Kind.FIREWALL, group, "");
+      if (one.reported && evidence.outcome() != Evidence.Outcome.PENDING) {
+        all.add(evidence.withClients(one.clients.counted()));
+      }
+    });
     return all;
   }
 }

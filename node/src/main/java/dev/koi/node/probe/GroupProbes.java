@@ -67,10 +67,9 @@ public final class GroupProbes {
   /** Whether a pooler of this node follows its database's nodes, or probes those of its group. */
   boolean hasPooler() {
     return !services
-        .groups(
-            each ->
-                PoolerLink.databaseGroup(each.options()) != null
-                    || PoolerMonitor.watches(each.options()))
+        .groups(each ->
+            PoolerLink.databaseGroup(each.options()) != null
+                || PoolerMonitor.watches(each.options()))
         .isEmpty();
   }
 

@@ -157,29 +157,26 @@ final class PoolerMonitor {
 
   List<Evidence> evidence() {
     List<Evidence> all = new ArrayList<>();
-    poolers.forEach(
-        (pooler, one) ->
-            all.add(
-                one.proof.evidence(Evidence.Kind.POOLER, pooler.group(), pooler.node().text())));
+    poolers.forEach((pooler, one) ->
+        all.add(one.proof.evidence(Evidence.Kind.POOLER, pooler.group(), pooler.node().text())));
     return all;
   }
 
   List<Finding> findings() {
     List<Finding> findings = new ArrayList<>();
-    poolers.forEach(
-        (pooler, one) -> {
-          if (one.watch.failure() != null) {
-            findings.add(
-                ProblemKind.POOLER_UNUSABLE
-                    .of(
-                        "cannot use the database through the pooler on %s: %s"
-                            .formatted(pooler.node(), one.watch.failure()),
-                        "check the firewall and the pooler on " + pooler.node())
-                    .inGroup(pooler.group())
-                    .about(pooler.node())
-                    .ofService(pooler.service()));
-          }
-        });
+    poolers.forEach((pooler, one) -> {
+      if (one.watch.failure() != null) {
+        findings.add(
+            ProblemKind.POOLER_UNUSABLE
+                .of(
+                    "cannot use the database through the pooler on %s: %s"
+                        .formatted(pooler.node(), one.watch.failure()),
+                    "check the firewall and the pooler on " + pooler.node())
+                .inGroup(pooler.group())
+                .about(pooler.node())
+                .ofService(pooler.service()));
+      }
+    });
     return findings;
   }
 }

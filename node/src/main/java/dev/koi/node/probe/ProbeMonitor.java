@@ -276,23 +276,22 @@ public final class ProbeMonitor implements Component {
   /** What this node's probes have proven. */
   List<Evidence> evidence() {
     List<Evidence> all = new ArrayList<>(poolers.evidence());
-    groups.forEach(
-        (group, one) -> {
-          ProofSchedule proof = one.proof;
-          List<String> used = new ArrayList<>(one.addresses);
-          used.removeAll(one.withoutPort);
-          String where = used.isEmpty() ? "" : "at " + String.join(", ", used);
-          // Without a master there is none, and the leader must not take that for a pass.
-          all.add(
-              (proof == null ? new ProofSchedule(Epoch.NONE, Duration.ZERO) : proof)
-                  .evidence(Evidence.Kind.CLIENT, group, where));
-          if (!one.leftOut.isEmpty()) {
-            String services = "of " + String.join(", ", one.leftOut);
-            all.add(
-                Evidence.unprovable(
-                    Evidence.Kind.CLIENT, group, services, "`probe_interval` is not set"));
-          }
-        });
+    groups.forEach((group, one) -> {
+      ProofSchedule proof = one.proof;
+      List<String> used = new ArrayList<>(one.addresses);
+      used.removeAll(one.withoutPort);
+      String where = used.isEmpty() ? "" : "at " + String.join(", ", used);
+      // Without a master there is none, and the leader must not take that for a pass.
+      all.add(
+          (proof == null ? new ProofSchedule(Epoch.NONE, Duration.ZERO) : proof)
+              .evidence(Evidence.Kind.CLIENT, group, where));
+      if (!one.leftOut.isEmpty()) {
+        String services = "of " + String.join(", ", one.leftOut);
+        all.add(
+            Evidence.unprovable(
+                Evidence.Kind.CLIENT, group, services, "`probe_interval` is not set"));
+      }
+    });
     return all;
   }
 
@@ -305,44 +304,42 @@ public final class ProbeMonitor implements Component {
               .of("probe_interval has no effect", DrillAdmission.NEEDS_UPGRADE)
               .asNotice());
     }
-    groups.forEach(
-        (group, one) -> {
-          String why = one.watch.failure();
-          if (why != null && one.master != null && hearsLeader) {
-            boolean votes = one.moves && one.watch.isTrusted();
-            Finding found = ProbeVotes.finding(group, one.master, why, votes);
-            // A distant copy that never could use the master may have no route to the clients'
-            // address.
-            found =
-                (cluster.self().isDistant() && !one.watch.isTrusted()) ? found.asNotice() : found;
-            findings.add(one.service == null ? found : found.ofService(one.service));
-          }
-          if (one.setupFailure != null) {
-            findings.add(
-                ProblemKind.PROBE_NOT_SET_UP
-                    .of(
-                        "cannot set up the probe of %s: %s".formatted(group, one.setupFailure),
-                        "correct that; koi tries again every 30 s")
-                    .inGroup(group));
-          }
-          if (one.unprobed != null) {
-            findings.add(
-                ProblemKind.PROBE_NOT_SET_UP
-                    .of(
-                        "cannot probe a service of %s: %s".formatted(group, one.unprobed),
-                        "give it `probe_address` or `probe \"tcp PORT\"`, or `probe_interval off`")
-                    .inGroup(group));
-          }
-          if (one.lacksProbe) {
-            findings.add(
-                ProblemKind.PROBE_NOT_SET_UP
-                    .of(
-                        "a service of " + group + " has probe_interval, but no probe",
-                        "add the key or the script `probe`; a template gets its own by `koi service"
-                            + " refresh`")
-                    .inGroup(group));
-          }
-        });
+    groups.forEach((group, one) -> {
+      String why = one.watch.failure();
+      if (why != null && one.master != null && hearsLeader) {
+        boolean votes = one.moves && one.watch.isTrusted();
+        Finding found = ProbeVotes.finding(group, one.master, why, votes);
+        // A distant copy that never could use the master may have no route to the clients'
+        // address.
+        found = (cluster.self().isDistant() && !one.watch.isTrusted()) ? found.asNotice() : found;
+        findings.add(one.service == null ? found : found.ofService(one.service));
+      }
+      if (one.setupFailure != null) {
+        findings.add(
+            ProblemKind.PROBE_NOT_SET_UP
+                .of(
+                    "cannot set up the probe of %s: %s".formatted(group, one.setupFailure),
+                    "correct that; koi tries again every 30 s")
+                .inGroup(group));
+      }
+      if (one.unprobed != null) {
+        findings.add(
+            ProblemKind.PROBE_NOT_SET_UP
+                .of(
+                    "cannot probe a service of %s: %s".formatted(group, one.unprobed),
+                    "give it `probe_address` or `probe \"tcp PORT\"`, or `probe_interval off`")
+                .inGroup(group));
+      }
+      if (one.lacksProbe) {
+        findings.add(
+            ProblemKind.PROBE_NOT_SET_UP
+                .of(
+                    "a service of " + group + " has probe_interval, but no probe",
+                    "add the key or the script `probe`; a template gets its own by `koi service"
+                        + " refresh`")
+                .inGroup(group));
+      }
+    });
     return findings;
   }
 }

@@ -105,9 +105,8 @@ final class StandbyProbes {
 
   List<Evidence> evidence() {
     List<Evidence> all = new ArrayList<>();
-    proofs.forEach(
-        (standby, proof) ->
-            all.add(proof.evidence(Evidence.Kind.STANDBY, standby.group(), standby.node().text())));
+    proofs.forEach((standby, proof) ->
+        all.add(proof.evidence(Evidence.Kind.STANDBY, standby.group(), standby.node().text())));
     return all;
   }
 }

@@ -86,12 +86,11 @@ public final class ReadIndexConfirmer implements Confirmer {
     if (replica == null) {
       return;
     }
-    replica.read(
-        fate -> {
-          if (fate instanceof Fate.Done<Void> && generation == begun) {
-            complete(renewals);
-          }
-        });
+    replica.read(fate -> {
+      if (fate instanceof Fate.Done<Void> && generation == begun) {
+        complete(renewals);
+      }
+    });
   }
 
   private void complete(List<Renewal> renewals) {

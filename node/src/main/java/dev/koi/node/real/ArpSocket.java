@@ -71,11 +71,10 @@ final class ArpSocket implements AutoCloseable {
   ArpSocket() throws IOException {
     socket =
         (int)
-            call(
-                () ->
-                    (int)
-                        SOCKET.invokeExact(
-                            errno, AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
+            call(() ->
+                (int)
+                    SOCKET.invokeExact(
+                        errno, AF_PACKET, SOCK_DGRAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0));
     if (socket < 0) {
       throw new IOException(
           "cluster.tiebreak gateway cannot open a socket for ARP (errno "
@@ -102,11 +101,10 @@ final class ArpSocket implements AutoCloseable {
   boolean send(long mac, byte[] bytes) {
     destination.asByteBuffer().putLong(MAC_OFFSET, mac << 16);
     packet.copyFrom(MemorySegment.ofArray(bytes));
-    return call(
-            () ->
-                (long)
-                    SEND_TO.invokeExact(
-                        errno, socket, packet, packet.byteSize(), 0, destination, ADDRESS_BYTES))
+    return call(() ->
+        (long)
+            SEND_TO.invokeExact(
+                errno, socket, packet, packet.byteSize(), 0, destination, ADDRESS_BYTES))
         > 0;
   }
 
@@ -116,11 +114,10 @@ final class ArpSocket implements AutoCloseable {
     for (int i = 0; i < MAX_READS; i++) {
       sourceSize.set(JAVA_INT, 0, ADDRESS_BYTES);
       long size =
-          call(
-              () ->
-                  (long)
-                      RECEIVE_FROM.invokeExact(
-                          errno, socket, packet, packet.byteSize(), 0, source, sourceSize));
+          call(() ->
+              (long)
+                  RECEIVE_FROM.invokeExact(
+                      errno, socket, packet, packet.byteSize(), 0, source, sourceSize));
       // An interface that went down is reported once, ahead of the packets that still wait.
       if (size < 0 && errno.get(JAVA_INT, 0) == EAGAIN) {
         break;
@@ -153,11 +150,10 @@ final class ArpSocket implements AutoCloseable {
               && address.asByteBuffer().getLong(MAC_OFFSET) >>> 16 == mac;
       next = entry.get(ADDRESS, 0);
     }
-    call(
-        () -> {
-          FREE_INTERFACES.invokeExact(errno, first);
-          return 0;
-        });
+    call(() -> {
+      FREE_INTERFACES.invokeExact(errno, first);
+      return 0;
+    });
     return found;
   }
 

@@ -31,10 +31,9 @@ final class ChannelRules {
         && Objects.equals(script.place(), next.place())
         && script.environment().keySet().equals(next.environment().keySet())
         && next.environment().entrySet().stream()
-            .allMatch(
-                each ->
-                    isOwn(each.getKey())
-                        || each.getValue().equals(script.environment().get(each.getKey())));
+            .allMatch(each ->
+                isOwn(each.getKey())
+                    || each.getValue().equals(script.environment().get(each.getKey())));
   }
 
   /** After any other answer the script runs again. */

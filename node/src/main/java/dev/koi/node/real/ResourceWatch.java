@@ -122,10 +122,9 @@ public final class ResourceWatch implements AutoCloseable {
       // The loss of a folder explains the loss of what is in it.
       boolean explained =
           missing.stream()
-              .anyMatch(
-                  folder ->
-                      folder.requirement() == Requirement.SAME_FOLDER
-                          && resource.path().startsWith(folder.path()));
+              .anyMatch(folder ->
+                  folder.requirement() == Requirement.SAME_FOLDER
+                      && resource.path().startsWith(folder.path()));
       if (due && !explained) {
         checking = resource;
         Finding finding = check.check(resource);

@@ -54,12 +54,8 @@ final class SendFailures {
     expire(now);
     return streaks.entrySet().stream()
         .filter(entry -> entry.getValue().last - entry.getValue().first >= REPORTED_AFTER.toNanos())
-        .map(
-            entry ->
-                "cannot send to "
-                    + AddressText.of(entry.getKey().to)
-                    + ": "
-                    + entry.getValue().cause)
+        .map(entry ->
+            "cannot send to " + AddressText.of(entry.getKey().to) + ": " + entry.getValue().cause)
         .distinct()
         .toList();
   }

@@ -94,10 +94,9 @@ final class Cancellations {
       }
       boolean ended =
           order.moves().stream()
-              .allMatch(
-                  move ->
-                      !state.pending().blocks(move.group())
-                          && (order.request().noWait() || move.hasEnded(at)));
+              .allMatch(move ->
+                  !state.pending().blocks(move.group())
+                      && (order.request().noWait() || move.hasEnded(at)));
       if (ended || !at.now().isBefore(order.until())) {
         waiting.remove(order);
         order.reply().with(ended ? outcome(order, store.log(), at) : Outcomes.notInTime());

@@ -128,14 +128,13 @@ final class ChangeDraft {
     List<String> checking = new ArrayList<>();
     checks
         .progress()
-        .forEach(
-            (id, progress) -> {
-              if (progress.plan() == null) {
-                checking.add(at.heard().nameOf(id, at.agreed()).text());
-              } else {
-                plans.put(id, progress.plan());
-              }
-            });
+        .forEach((id, progress) -> {
+          if (progress.plan() == null) {
+            checking.add(at.heard().nameOf(id, at.agreed()).text());
+          } else {
+            plans.put(id, progress.plan());
+          }
+        });
     Response response = decide(caller, at, plans, checking);
     if (response == null && !at.now().isBefore(caller.until())) {
       response = response(ChangeAnswer.of(ChangeAnswer.State.CHECKING, -1, checking, 0));

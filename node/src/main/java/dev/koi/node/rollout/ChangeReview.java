@@ -102,12 +102,11 @@ final class ChangeReview {
       Set<NodeName> members,
       @Nullable DeclarationPlan declarations,
       DraftImpacts services) {
-    plans.forEach(
-        (id, plan) -> {
-          String node = at.heard().nameOf(id, at.agreed()).text();
-          plan.errors().forEach(error -> note(errors, node, error.place(), error.text()));
-          plan.warnings().forEach(warning -> note(warnings, node, "", warning));
-        });
+    plans.forEach((id, plan) -> {
+      String node = at.heard().nameOf(id, at.agreed()).text();
+      plan.errors().forEach(error -> note(errors, node, error.place(), error.text()));
+      plan.warnings().forEach(warning -> note(warnings, node, "", warning));
+    });
     boolean empty = !procedure.hasWork(plans.values());
     if (declarations != null) {
       declarations.errors().forEach(this::error);
@@ -340,12 +339,11 @@ final class ChangeReview {
     return notes.entrySet().stream()
         .sorted(Comparator.comparing(note -> !note.getKey().getLast().startsWith(NodePlan.CAUTION)))
         .limit(MAX_NOTES)
-        .map(
-            note ->
-                new ChangeAnswer.Note(
-                    note.getValue().stream().distinct().sorted().toList(),
-                    note.getKey().getFirst(),
-                    note.getKey().getLast()))
+        .map(note ->
+            new ChangeAnswer.Note(
+                note.getValue().stream().distinct().sorted().toList(),
+                note.getKey().getFirst(),
+                note.getKey().getLast()))
         .toList();
   }
 }

@@ -39,28 +39,26 @@ final class DefinitionViews {
       Moment now) {
     List<DefinitionView.Revision> history =
         log.revisions().stream()
-            .map(
-                r ->
-                    new DefinitionView.Revision(
-                        r.number(),
-                        state(log, r),
-                        r.timeMillis(),
-                        r.by(),
-                        r.reason(),
-                        r.summary(),
-                        r.failure()))
+            .map(r ->
+                new DefinitionView.Revision(
+                    r.number(),
+                    state(log, r),
+                    r.timeMillis(),
+                    r.by(),
+                    r.reason(),
+                    r.summary(),
+                    r.failure()))
             .toList();
     List<DefinitionView.Behind> behind = new ArrayList<>();
     Target target = log.target();
     driver
         .catchingUp()
-        .forEach(
-            (id, progress) -> {
-              String why = target == null ? null : whyBehind(target, progress);
-              if (why != null) {
-                behind.add(new DefinitionView.Behind(cluster.nameOf(id).text(), why));
-              }
-            });
+        .forEach((id, progress) -> {
+          String why = target == null ? null : whyBehind(target, progress);
+          if (why != null) {
+            behind.add(new DefinitionView.Behind(cluster.nameOf(id).text(), why));
+          }
+        });
     behind.sort(Comparator.comparing(DefinitionView.Behind::node));
     Situation at = cluster.situation(now);
     List<String> moves =
@@ -122,27 +120,25 @@ final class DefinitionViews {
     return steps.stream()
         .flatMap(step -> Stream.ofNullable(step.group()))
         .distinct()
-        .flatMap(
-            group ->
-                Stream.concat(
-                    MoveProblems.of(cluster, List.of(group), now).stream()
-                        .map(problem -> problem.text() + " (next: " + problem.next() + ")"),
-                    Stream.ofNullable(
-                        rolling ? ReplicaProblems.awaitedOrder(cluster, group, now) : null)))
+        .flatMap(group ->
+            Stream.concat(
+                MoveProblems.of(cluster, List.of(group), now).stream()
+                    .map(problem -> problem.text() + " (next: " + problem.next() + ")"),
+                Stream.ofNullable(
+                    rolling ? ReplicaProblems.awaitedOrder(cluster, group, now) : null)))
         .findFirst()
         .orElse(null);
   }
 
   static List<DefinitionView.Step> steps(List<RolloutStep> steps) {
     return steps.stream()
-        .map(
-            step ->
-                new DefinitionView.Step(
-                    step.node().text(),
-                    step.group() == null ? null : step.group().text(),
-                    step.action(),
-                    step.state().word(),
-                    step.note()))
+        .map(step ->
+            new DefinitionView.Step(
+                step.node().text(),
+                step.group() == null ? null : step.group().text(),
+                step.action(),
+                step.state().word(),
+                step.note()))
         .toList();
   }
 

@@ -111,16 +111,15 @@ final class NodeChannels {
    */
   Map<NodeId, NodeProgress> progress() {
     Map<NodeId, NodeProgress> all = new TreeMap<>();
-    channels.forEach(
-        (id, channel) -> {
-          NodeProgress progress = channel.progress;
-          for (NodeRequest.Start start : channel.starts) {
-            progress = progress.started(start.group());
-          }
-          if (channel.fresh) {
-            all.put(id, progress);
-          }
-        });
+    channels.forEach((id, channel) -> {
+      NodeProgress progress = channel.progress;
+      for (NodeRequest.Start start : channel.starts) {
+        progress = progress.started(start.group());
+      }
+      if (channel.fresh) {
+        all.put(id, progress);
+      }
+    });
     return all;
   }
 

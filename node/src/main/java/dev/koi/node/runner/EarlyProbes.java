@@ -28,13 +28,12 @@ final class EarlyProbes {
   /** Each ends by itself. Its failure says nothing: {@code promote} then probes, and reports it. */
   void start(Map<ServiceName, EarlyProbe> probes, Scripts.@Nullable Place place) {
     runs.clear();
-    probes.forEach(
-        (service, probe) -> {
-          runs.put(service, new Run(++lastId, probe, null));
-          scripts.launch(
-              new Scripts.Launch(
-                  lastId, probe.command(), "/", probe.environment(), Scripts.UNLOGGED, place));
-        });
+    probes.forEach((service, probe) -> {
+      runs.put(service, new Run(++lastId, probe, null));
+      scripts.launch(
+          new Scripts.Launch(
+              lastId, probe.command(), "/", probe.environment(), Scripts.UNLOGGED, place));
+    });
   }
 
   boolean began(long launch) {

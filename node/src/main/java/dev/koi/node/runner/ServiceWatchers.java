@@ -52,15 +52,14 @@ final class ServiceWatchers {
       }
     }
     starts.keySet().retainAll(wanted.keySet());
-    wanted.forEach(
-        (name, watch) -> {
-          if (watch.mayStart() && !running.containsKey(name) && countStart(name, now)) {
-            running.put(name, new Watcher(++lastId, watch.command()));
-            scripts.launch(
-                new Scripts.Launch(
-                    lastId, watch.command(), "/", Map.of(), name + " watch", place.get()));
-          }
-        });
+    wanted.forEach((name, watch) -> {
+      if (watch.mayStart() && !running.containsKey(name) && countStart(name, now)) {
+        running.put(name, new Watcher(++lastId, watch.command()));
+        scripts.launch(
+            new Scripts.Launch(
+                lastId, watch.command(), "/", Map.of(), name + " watch", place.get()));
+      }
+    });
   }
 
   /** Ends all of them, so that the next update starts new ones. */

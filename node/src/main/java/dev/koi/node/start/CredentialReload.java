@@ -46,14 +46,13 @@ final class CredentialReload {
     List<String> errors =
         read.faults(Instant.now()).stream()
             .filter(counts)
-            .filter(
-                fault ->
-                    switch (fault.kind()) {
-                      case UNUSABLE, DENIED -> true;
-                      // One that has expired in service must not block every other change.
-                      case INVALID -> renewed.contains(fault.setting());
-                      case EXPIRING -> false;
-                    })
+            .filter(fault ->
+                switch (fault.kind()) {
+                  case UNUSABLE, DENIED -> true;
+                  // One that has expired in service must not block every other change.
+                  case INVALID -> renewed.contains(fault.setting());
+                  case EXPIRING -> false;
+                })
             .map(Fault::toString)
             .toList();
     return errors.isEmpty() ? fresh : new Reread.Mistakes(errors);

@@ -50,13 +50,11 @@ final class Consequences {
         withoutStandby.computeIfAbsent(reasons(none), _ -> new ArrayList<>()).add(none.group());
       }
     }
-    withoutStandby.forEach(
-        (reasons, groups) -> {
-          String why = GroupNames.filledIn(reasons.problem().text(), groups);
-          String text = "No standby can take over " + GroupNames.list(groups) + " (" + why + ")";
-          all.add(
-              new Consequence(GroupNames.about(groups, reasons.problem(), text), reasons.nodes()));
-        });
+    withoutStandby.forEach((reasons, groups) -> {
+      String why = GroupNames.filledIn(reasons.problem().text(), groups);
+      String text = "No standby can take over " + GroupNames.list(groups) + " (" + why + ")";
+      all.add(new Consequence(GroupNames.about(groups, reasons.problem(), text), reasons.nodes()));
+    });
     all.addAll(ZoneProblems.of(causes));
     FailoverProblems.of(causes.stream().filter(cause -> !isRepeated(cause)).toList(), cluster, now)
         .forEach(problem -> all.add(Consequence.alone(problem)));

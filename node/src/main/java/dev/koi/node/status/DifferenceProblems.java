@@ -81,14 +81,13 @@ final class DifferenceProblems {
       Subject subject = new Subject(one.service(), one.kind(), one.reference());
       items.computeIfAbsent(subject, _ -> new ArrayList<>()).add(one.item());
     }
-    items.forEach(
-        (subject, names) -> {
-          switch (subject.kind()) {
-            case SETTING -> settings(subject, names);
-            case FILE -> files(subject, names);
-            case TEMPLATE -> template(subject);
-          }
-        });
+    items.forEach((subject, names) -> {
+      switch (subject.kind()) {
+        case SETTING -> settings(subject, names);
+        case FILE -> files(subject, names);
+        case TEMPLATE -> template(subject);
+      }
+    });
   }
 
   private void settings(Subject subject, List<String> keys) {

@@ -44,11 +44,10 @@ final class FailoverProblems {
       all.add(problems.unconfirmedView(leader, now));
     }
     problems.neededElectors(causes).ifPresent(all::add);
-    problems.found.forEach(
-        (problem, groups) -> {
-          String text = problem.text().replace(GROUPS, GroupNames.list(groups));
-          all.add(GroupNames.about(groups, problem, text));
-        });
+    problems.found.forEach((problem, groups) -> {
+      String text = problem.text().replace(GROUPS, GroupNames.list(groups));
+      all.add(GroupNames.about(groups, problem, text));
+    });
     return all;
   }
 

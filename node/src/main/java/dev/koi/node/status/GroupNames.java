@@ -90,9 +90,8 @@ public final class GroupNames {
     List<String> groups =
         cluster.heard().peers().values().stream()
             .flatMap(peer -> Groups.reports(peer).stream())
-            .filter(
-                report ->
-                    report.services().stream().anyMatch(each -> each.name().text().equals(name)))
+            .filter(report ->
+                report.services().stream().anyMatch(each -> each.name().text().equals(name)))
             .map(report -> report.group().text())
             .distinct()
             .sorted()

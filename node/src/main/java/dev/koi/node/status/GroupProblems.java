@@ -60,9 +60,8 @@ final class GroupProblems {
       problems.scriptsOfOlderNodes(group, runners);
     }
     List<Problem> all = new ArrayList<>();
-    problems.found.forEach(
-        (p, names) ->
-            all.add(GroupNames.about(names, p, p.text().formatted(GroupNames.list(names)))));
+    problems.found.forEach((p, names) ->
+        all.add(GroupNames.about(names, p, p.text().formatted(GroupNames.list(names)))));
     return all;
   }
 
@@ -90,18 +89,17 @@ final class GroupProblems {
     agreed
         .spec()
         .nodeMaintenance()
-        .forEach(
-            (node, until) -> {
-              String name = cluster.nameOf(node).text();
-              problems.add(
-                  Problem.of(
-                      ProblemKind.NODE_IN_MAINTENANCE,
-                      "In maintenance"
-                          + end(until)
-                          + ": no script runs there, and its groups do not fail over",
-                      name,
-                      "run `koi maintenance off --node " + name + "` to end it"));
-            });
+        .forEach((node, until) -> {
+          String name = cluster.nameOf(node).text();
+          problems.add(
+              Problem.of(
+                  ProblemKind.NODE_IN_MAINTENANCE,
+                  "In maintenance"
+                      + end(until)
+                      + ": no script runs there, and its groups do not fail over",
+                  name,
+                  "run `koi maintenance off --node " + name + "` to end it"));
+        });
     return problems;
   }
 
@@ -110,16 +108,15 @@ final class GroupProblems {
     List<GroupName> groups = new ArrayList<>();
     agreed
         .groups()
-        .forEach(
-            (name, state) -> {
-              ReplicaSet set = state.replicas();
-              if (set != null
-                  && set.required() > 0
-                  && set.sync().standbys().size() > set.required()
-                  && set.sync().standbys().stream().anyMatch(each -> each.id().equals(node))) {
-                groups.add(name);
-              }
-            });
+        .forEach((name, state) -> {
+          ReplicaSet set = state.replicas();
+          if (set != null
+              && set.required() > 0
+              && set.sync().standbys().size() > set.required()
+              && set.sync().standbys().stream().anyMatch(each -> each.id().equals(node))) {
+            groups.add(name);
+          }
+        });
     return groups.isEmpty()
         ? ""
         : "; a failover of " + GroupNames.list(groups) + " waits if only it has the last writes";

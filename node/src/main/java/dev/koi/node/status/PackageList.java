@@ -66,15 +66,14 @@ public final class PackageList {
     agreed
         .spec()
         .groups()
-        .forEach(
-            (group, spec) -> {
-              boolean shown = !spec.removed() || agreed.group(group).holder() != null;
-              if (spec.type() == GroupSpec.Type.PACKAGE
-                  && shown
-                  && (name == null || name.equals(group.text()))) {
-                entries.add(entry(group, spec, check, now));
-              }
-            });
+        .forEach((group, spec) -> {
+          boolean shown = !spec.removed() || agreed.group(group).holder() != null;
+          if (spec.type() == GroupSpec.Type.PACKAGE
+              && shown
+              && (name == null || name.equals(group.text()))) {
+            entries.add(entry(group, spec, check, now));
+          }
+        });
     boolean failed = check && entries.stream().anyMatch(entry -> !entry.problems().isEmpty());
     return Response.packages(
         new PackagesView(PackagesView.VERSION, entries), failed ? ExitCode.FAILED : ExitCode.DONE);

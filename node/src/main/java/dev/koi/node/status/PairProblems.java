@@ -51,10 +51,9 @@ public final class PairProblems {
             .toList();
     return group ->
         findings.stream()
-            .anyMatch(
-                f ->
-                    f.is(ProblemKind.GATEWAY_SILENT)
-                        || (f.is(ProblemKind.GATEWAY_NO_ADDRESS) && f.isAbout(group)));
+            .anyMatch(f ->
+                f.is(ProblemKind.GATEWAY_SILENT)
+                    || (f.is(ProblemKind.GATEWAY_NO_ADDRESS) && f.isAbout(group)));
   }
 
   /** What the other node of a fenced pair reports against fencing {@code lost}. */

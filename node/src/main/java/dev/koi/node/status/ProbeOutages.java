@@ -25,11 +25,10 @@ final class ProbeOutages {
         all.stream().filter(each -> each.is(ProblemKind.MASTER_UNUSABLE)).toList();
     return all.stream()
         .map(each -> each.is(ProblemKind.MASTER_UNUSABLE) ? advised(each, all) : each)
-        .map(
-            each ->
-                each.is(ProblemKind.MASTER_UNUSABLE) && !isShared(each, failing, standbys)
-                    ? each.with(Severity.WARNING)
-                    : each)
+        .map(each ->
+            each.is(ProblemKind.MASTER_UNUSABLE) && !isShared(each, failing, standbys)
+                ? each.with(Severity.WARNING)
+                : each)
         .toList();
   }
 
@@ -74,10 +73,8 @@ final class ProbeOutages {
     return one.groups().stream()
         .filter(GroupName::isLegal)
         .flatMap(group -> standbys.apply(new GroupName(group)).stream())
-        .allMatch(
-            node ->
-                failing.stream()
-                    .anyMatch(
-                        each -> node.equals(each.node()) && each.groups().equals(one.groups())));
+        .allMatch(node ->
+            failing.stream()
+                .anyMatch(each -> node.equals(each.node()) && each.groups().equals(one.groups())));
   }
 }

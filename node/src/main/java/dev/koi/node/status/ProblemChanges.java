@@ -68,19 +68,15 @@ final class ProblemChanges {
             event(What.PROBLEM_ENDED, key, Objects.requireNonNull(open.remove(key)), ending(key)));
       }
     }
-    current.forEach(
-        (key, problem) -> {
-          if (isNews(key, problem)) {
-            open.put(key, problem.severity());
-            String node = problem.node() == null ? "" : " on " + problem.node();
-            events.add(
-                event(
-                    What.PROBLEM,
-                    key,
-                    problem.severity(),
-                    key.code() + node + ": " + problem.text()));
-          }
-        });
+    current.forEach((key, problem) -> {
+      if (isNews(key, problem)) {
+        open.put(key, problem.severity());
+        String node = problem.node() == null ? "" : " on " + problem.node();
+        events.add(
+            event(
+                What.PROBLEM, key, problem.severity(), key.code() + node + ": " + problem.text()));
+      }
+    });
     began.keySet().removeIf(key -> !current.containsKey(key) && !open.containsKey(key));
     current.keySet().forEach(key -> began.putIfAbsent(key, now));
     previous = current;
@@ -115,15 +111,12 @@ final class ProblemChanges {
     String node = problem.node();
     String service = problem.service();
     return (problem.groups().isEmpty() ? Stream.of("") : problem.groups().stream())
-        .map(
-            group ->
-                new Happening.Subject(
-                    GroupName.isLegal(group) ? new GroupName(group) : null,
-                    service != null && ServiceName.isLegal(service)
-                        ? new ServiceName(service)
-                        : null,
-                    null,
-                    node == null ? null : new NodeName(node)))
+        .map(group ->
+            new Happening.Subject(
+                GroupName.isLegal(group) ? new GroupName(group) : null,
+                service != null && ServiceName.isLegal(service) ? new ServiceName(service) : null,
+                null,
+                node == null ? null : new NodeName(node)))
         .map(subject -> new Key(problem.code(), subject))
         .toList();
   }

@@ -52,11 +52,10 @@ final class ProblemOrder {
       }
     }
     List<Problem> ordered = new ArrayList<>();
-    effects.forEach(
-        (cause, its) -> {
-          ordered.add(cause);
-          ordered.addAll(its);
-        });
+    effects.forEach((cause, its) -> {
+      ordered.add(cause);
+      ordered.addAll(its);
+    });
     ordered.addAll(notices);
     return ordered.stream().distinct().toList();
   }

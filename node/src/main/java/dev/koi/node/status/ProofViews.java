@@ -40,10 +40,9 @@ final class ProofViews {
       views.add(view(each, cluster));
     }
     // A node with many groups leaves out proofs that have passed.
-    unprobed.removeIf(
-        group ->
-            facts.heard().reporting(group).stream()
-                .anyMatch(peer -> peer.health().evidence().size() >= HealthMonitor.MAX_EVIDENCE));
+    unprobed.removeIf(group ->
+        facts.heard().reporting(group).stream()
+            .anyMatch(peer -> peer.health().evidence().size() >= HealthMonitor.MAX_EVIDENCE));
     for (GroupName group : unprobed) {
       if (facts.agreed().level() >= FeatureLevel.PROOFS && !facts.agreed().maintenance(group)) {
         String claim = claim(Evidence.Kind.CLIENT, group.text(), "");
@@ -78,11 +77,10 @@ final class ProofViews {
     List<String> nodes =
         group.nodes().stream().filter(WhyView.Node::eligible).map(WhyView.Node::node).toList();
     return all.stream()
-        .filter(
-            each ->
-                each.group() == null
-                    ? nodes.contains(Objects.toString(each.node(), ""))
-                    : each.group().equals(group.group()))
+        .filter(each ->
+            each.group() == null
+                ? nodes.contains(Objects.toString(each.node(), ""))
+                : each.group().equals(group.group()))
         .toList();
   }
 

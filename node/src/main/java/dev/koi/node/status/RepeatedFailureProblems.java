@@ -34,13 +34,10 @@ record RepeatedFailureProblems(
 
   private Stream<StatusView.Problem> repeated(Assessment assessment, Assessment.Facts facts) {
     return find(facts)
-        .map(
-            each ->
-                finding(each)
-                    .noticeUnless(
-                        assessment
-                            .causes()
-                            .contains(new Assessment.Cause.KeepsFailing(each.group()))))
+        .map(each ->
+            finding(each)
+                .noticeUnless(
+                    assessment.causes().contains(new Assessment.Cause.KeepsFailing(each.group()))))
         .map(finding -> StatusView.Problem.of(null, finding));
   }
 
@@ -56,10 +53,9 @@ record RepeatedFailureProblems(
     return cluster.heard().reporting(failover.group()).stream()
         .filter(peer -> peer.card().name().text().equals(failover.from()))
         .flatMap(peer -> Stream.ofNullable(peer.group(failover.group())))
-        .anyMatch(
-            report ->
-                !report.services().isEmpty()
-                    && report.services().stream().noneMatch(each -> each.failed()));
+        .anyMatch(report ->
+            !report.services().isEmpty()
+                && report.services().stream().noneMatch(each -> each.failed()));
   }
 
   private static Finding notice(Failover failover) {
@@ -77,10 +73,9 @@ record RepeatedFailureProblems(
     return RepeatedFailures.find(
             failovers.assembled(), log.get(), this::hasService, memory, clock.wall())
         .stream()
-        .filter(
-            each ->
-                facts.groups().contains(each.group())
-                    && Groups.needsMaster(facts.agreed(), each.group()));
+        .filter(each ->
+            facts.groups().contains(each.group())
+                && Groups.needsMaster(facts.agreed(), each.group()));
   }
 
   private boolean hasService(GroupName group, ServiceName service) {

@@ -50,19 +50,18 @@ final class ReplicaNotices {
       GroupName group, NodeName master, SortedMap<NodeName, ReplicaFacts> replicas) {
     List<StatusView.Problem> notices = new ArrayList<>();
     ReplicaFacts ofMaster = replicas.getOrDefault(master, ReplicaFacts.NONE);
-    replicas.forEach(
-        (node, facts) -> {
-          List<String> names = new ArrayList<>(facts.settingsOtherThan(ofMaster));
-          for (String file : names.stream().filter(name -> name.startsWith(FILE)).toList()) {
-            names.remove(file);
-            if (compares(facts, file) && compares(ofMaster, file)) {
-              notices.add(differingFile(group, node, master, file.substring(FILE.length())));
-            }
-          }
-          if (!names.isEmpty()) {
-            notices.add(differing(group, node, master, names));
-          }
-        });
+    replicas.forEach((node, facts) -> {
+      List<String> names = new ArrayList<>(facts.settingsOtherThan(ofMaster));
+      for (String file : names.stream().filter(name -> name.startsWith(FILE)).toList()) {
+        names.remove(file);
+        if (compares(facts, file) && compares(ofMaster, file)) {
+          notices.add(differingFile(group, node, master, file.substring(FILE.length())));
+        }
+      }
+      if (!names.isEmpty()) {
+        notices.add(differing(group, node, master, names));
+      }
+    });
     String holders = nodesWith(ReplicaFacts::setAside, replicas);
     if (!holders.isEmpty()) {
       notices.add(setAside(group, holders, nodesWith(ReplicaFacts::soleCopies, replicas)));

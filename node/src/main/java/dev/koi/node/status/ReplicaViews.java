@@ -68,10 +68,9 @@ final class ReplicaViews {
     Candidates candidates = new Candidates(at);
     List<Replica> ready =
         replicas.heard().reports().keySet().stream()
-            .filter(
-                node ->
-                    Candidates.mayServe(
-                        candidates.fitnessApartFromData(at.heard().peer(node.id()), name)))
+            .filter(node ->
+                Candidates.mayServe(
+                    candidates.fitnessApartFromData(at.heard().peer(node.id()), name)))
             .toList();
     return new Succession(replicas.survey(), replicas.heard(), ready, Set.of(), null, true);
   }

@@ -277,10 +277,9 @@ public final class WhyBuilder {
     return report == null
         ? ""
         : report.problems().stream()
-            .filter(
-                problem ->
-                    problem.is(ProblemKind.SCRIPT_IN_PROGRESS)
-                        || problem.is(ProblemKind.BACKUP_RUNNING))
+            .filter(problem ->
+                problem.is(ProblemKind.SCRIPT_IN_PROGRESS)
+                    || problem.is(ProblemKind.BACKUP_RUNNING))
             .map(problem -> "; " + problem.text())
             .collect(Collectors.joining());
   }

@@ -40,11 +40,10 @@ final class ZoneProblems {
         ofGroups.computeIfAbsent(writes(writes), _ -> new ArrayList<>()).add(writes.group());
       }
     }
-    ofGroups.forEach(
-        (each, groups) -> {
-          String text = each.problem().text().replace(GROUPS, GroupNames.list(groups));
-          all.add(new Consequence(GroupNames.about(groups, each.problem(), text), each.nodes()));
-        });
+    ofGroups.forEach((each, groups) -> {
+      String text = each.problem().text().replace(GROUPS, GroupNames.list(groups));
+      all.add(new Consequence(GroupNames.about(groups, each.problem(), text), each.nodes()));
+    });
     return all;
   }
 

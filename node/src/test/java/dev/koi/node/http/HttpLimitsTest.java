@@ -115,21 +115,9 @@ class HttpLimitsTest {
   private static Response events(String... ids) {
     List<EventView> events =
         Stream.of(ids)
-            .map(
-                id ->
-                    new EventView(
-                        1,
-                        id,
-                        Instant.EPOCH,
-                        0,
-                        "a",
-                        "x",
-                        null,
-                        null,
-                        null,
-                        null,
-                        null,
-                        "\n\nid: 9"))
+            .map(id ->
+                new EventView(
+                    1, id, Instant.EPOCH, 0, "a", "x", null, null, null, null, null, "\n\nid: 9"))
             .toList();
     return Response.events(new EventsView(1, "mark", events));
   }

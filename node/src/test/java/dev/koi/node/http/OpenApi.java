@@ -120,11 +120,10 @@ final class OpenApi {
 
   private static String lines(Map<String, Object> entries) {
     return entries.entrySet().stream()
-        .map(
-            entry ->
-                new String(
-                    JsonObjects.write(Map.of(entry.getKey(), entry.getValue())),
-                    StandardCharsets.UTF_8))
+        .map(entry ->
+            new String(
+                JsonObjects.write(Map.of(entry.getKey(), entry.getValue())),
+                StandardCharsets.UTF_8))
         .map(json -> json.substring(1, json.length() - 1))
         .collect(Collectors.joining(",\n"));
   }

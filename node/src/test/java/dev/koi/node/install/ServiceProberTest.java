@@ -126,10 +126,9 @@ class ServiceProberTest {
   void anHttpProbeSaysWhereThePathEnds(String answer, String cause) throws Exception {
     try (ServerSocket server = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
       FutureTask<String> failure =
-          new FutureTask<>(
-              () ->
-                  PortProbe.failure(
-                      "127.0.0.1", server.getLocalPort(), "/health", Duration.ofMinutes(10)));
+          new FutureTask<>(() ->
+              PortProbe.failure(
+                  "127.0.0.1", server.getLocalPort(), "/health", Duration.ofMinutes(10)));
       Thread.ofPlatform().start(failure);
       try (Socket client = server.accept()) {
         var request =

@@ -69,9 +69,8 @@ class AlertsTest {
             null,
             null);
     return tracker.update(AlertConditions.of(status, "b"), Instant.ofEpochSecond(second)).stream()
-        .map(
-            alert ->
-                alert.id().rule().alertName() + (alert.resolvedAt() == null ? " fires" : " ended"))
+        .map(alert ->
+            alert.id().rule().alertName() + (alert.resolvedAt() == null ? " fires" : " ended"))
         .toList();
   }
 

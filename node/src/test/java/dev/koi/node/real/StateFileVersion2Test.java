@@ -147,10 +147,9 @@ class StateFileVersion2Test {
     Scan.Sound scan = (Scan.Sound) Scan.of(file, file.getLong(8), true);
     assertThat(scan.payloads())
         .hasSize(5)
-        .allSatisfy(
-            payload ->
-                assertThat(StateCodec.bodyOfVersion2(VersionFile.version(path(), payload)))
-                    .isNotEmpty());
+        .allSatisfy(payload ->
+            assertThat(StateCodec.bodyOfVersion2(VersionFile.version(path(), payload)))
+                .isNotEmpty());
   }
 
   /** Returns where the three pages begin. */

@@ -24,10 +24,9 @@ class ElectorRunTest {
               mailbox.open(events::add);
               ready.run();
               Thread.ofPlatform()
-                  .start(
-                      () -> {
-                        throw new IllegalStateException("broken");
-                      });
+                  .start(() -> {
+                    throw new IllegalStateException("broken");
+                  });
               received.complete(events.take());
               loop.complete(Thread.currentThread());
             });

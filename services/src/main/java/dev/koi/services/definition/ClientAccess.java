@@ -57,15 +57,12 @@ public record ClientAccess(
   /** Reads the services of a definition, by their groups and names. */
   public static Map<GroupName, Map<String, List<Entry>>> index(Definition definition) {
     Map<GroupName, Map<String, List<Entry>>> groups = new HashMap<>();
-    definition.forEachService(
-        (group, service) ->
-            groups
-                .computeIfAbsent(group, _ -> new HashMap<>())
-                .put(
-                    Entries.text(service),
-                    service.children().stream()
-                        .filter(key -> !DefinitionTree.isFile(key))
-                        .toList()));
+    definition.forEachService((group, service) ->
+        groups
+            .computeIfAbsent(group, _ -> new HashMap<>())
+            .put(
+                Entries.text(service),
+                service.children().stream().filter(key -> !DefinitionTree.isFile(key)).toList()));
     return groups;
   }
 
@@ -102,12 +99,11 @@ public record ClientAccess(
     }
     options
         .settings()
-        .forEach(
-            (name, value) -> {
-              if (name.startsWith("publish.")) {
-                keys.add(Entries.value("publish", value));
-              }
-            });
+        .forEach((name, value) -> {
+          if (name.startsWith("publish.")) {
+            keys.add(Entries.value("publish", value));
+          }
+        });
     if (options.probing().port() != null) {
       keys.add(Entries.value("probe", "tcp " + options.probing().port()));
     }

@@ -25,24 +25,22 @@ public record ClientPasswords(DefinitionCipher cipher) {
 
   /** The definition without those that this cluster derives anyway. */
   public Definition removeOwnFrom(Definition definition) {
-    return definition.withServices(
-        (group, service) -> {
-          List<String> own = derived(group, service).stream().map(ClientPasswords::text).toList();
-          return service.children().stream().filter(e -> !own.contains(text(e))).toList();
-        });
+    return definition.withServices((group, service) -> {
+      List<String> own = derived(group, service).stream().map(ClientPasswords::text).toList();
+      return service.children().stream().filter(e -> !own.contains(text(e))).toList();
+    });
   }
 
   /** Those that the definition states, each as {@code GROUP/SERVICE/FILE}. */
   public List<String> statedIn(Definition definition) {
     List<String> found = new ArrayList<>();
-    definition.forEachService(
-        (group, service) -> {
-          for (Entry password : derived(group, service)) {
-            if (DefinitionTree.byId(service.children()).containsKey(DefinitionTree.id(password))) {
-              found.add(group + "/" + Entries.text(service) + "/" + Entries.text(password));
-            }
-          }
-        });
+    definition.forEachService((group, service) -> {
+      for (Entry password : derived(group, service)) {
+        if (DefinitionTree.byId(service.children()).containsKey(DefinitionTree.id(password))) {
+          found.add(group + "/" + Entries.text(service) + "/" + Entries.text(password));
+        }
+      }
+    });
     return found;
   }
 

@@ -30,11 +30,10 @@ record DatabaseAccess(Definition definition) {
     return services("pgbouncer").stream()
         .filter(pooler -> words(pooler, "database").isEmpty())
         .filter(pooler -> !ofDatabases.isEmpty() && !ofDatabases.contains(password(pooler)))
-        .map(
-            pooler ->
-                ("%s has another password than its database, so it cannot log in there. Give both"
-                        + " services the same `secret %s { }`")
-                    .formatted(Entries.text(pooler), PASSWORD));
+        .map(pooler ->
+            ("%s has another password than its database, so it cannot log in there. Give both"
+                    + " services the same `secret %s { }`")
+                .formatted(Entries.text(pooler), PASSWORD));
   }
 
   /** Returns an empty text for the derived password. */
@@ -53,11 +52,10 @@ record DatabaseAccess(Definition definition) {
     return services("pgbouncer").stream()
         .flatMap(pooler -> words(pooler, "servers").stream())
         .filter(names::contains)
-        .map(
-            name ->
-                ("servers: PgBouncer caches the address of %s, so its clients get errors after each"
-                        + " move. List the addresses of the database's nodes instead")
-                    .formatted(name));
+        .map(name ->
+            ("servers: PgBouncer caches the address of %s, so its clients get errors after each"
+                    + " move. List the addresses of the database's nodes instead")
+                .formatted(name));
   }
 
   /** Podman replaces a container's address only in packets that leave the machine. */
@@ -71,11 +69,10 @@ record DatabaseAccess(Definition definition) {
         .filter(database -> !containers.isEmpty() && !words(database, "clients").isEmpty())
         .filter(
             database -> words(database, "clients").stream().noneMatch(DatabaseAccess::hasBridge))
-        .map(
-            database ->
-                ("clients of %s omits Podman's default subnet, from which a container reaches a"
-                        + " database or pooler on its own node. If %s uses this database, add %s")
-                    .formatted(Entries.text(database), String.join(" or ", containers), BRIDGE));
+        .map(database ->
+            ("clients of %s omits Podman's default subnet, from which a container reaches a"
+                    + " database or pooler on its own node. If %s uses this database, add %s")
+                .formatted(Entries.text(database), String.join(" or ", containers), BRIDGE));
   }
 
   private static boolean hasBridge(String network) {

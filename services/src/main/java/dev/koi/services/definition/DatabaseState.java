@@ -66,48 +66,46 @@ public final class DatabaseState {
     Predicate<DefinedService> managed = isManaged(wanted);
     List<DefinedService> known = current == null ? List.of() : DefinedService.allOf(current);
     return completed(
-        wanted.withServices(
-            (group, entry) -> {
-              DefinedService service = new DefinedService(group, entry);
-              if (!managed.test(service) || current == null) {
-                return entry.children();
-              }
-              DefinedService before =
-                  known.stream()
-                      .filter(each -> each.place().equals(service.place()))
-                      .findFirst()
-                      .orElse(null);
-              if (before == null) {
-                return lacksData.test(service)
-                    ? with(service, AWAITS, Entries.value(AWAITS, "true"))
-                    : entry.children();
-              }
-              return DefinitionTree.override(
-                  with(service, AWAITS, before.key(AWAITS).orElse(null)),
-                  before.key(DeclaredDatabases.GENERATED_PASSWORD).stream().toList());
-            }));
+        wanted.withServices((group, entry) -> {
+          DefinedService service = new DefinedService(group, entry);
+          if (!managed.test(service) || current == null) {
+            return entry.children();
+          }
+          DefinedService before =
+              known.stream()
+                  .filter(each -> each.place().equals(service.place()))
+                  .findFirst()
+                  .orElse(null);
+          if (before == null) {
+            return lacksData.test(service)
+                ? with(service, AWAITS, Entries.value(AWAITS, "true"))
+                : entry.children();
+          }
+          return DefinitionTree.override(
+              with(service, AWAITS, before.key(AWAITS).orElse(null)),
+              before.key(DeclaredDatabases.GENERATED_PASSWORD).stream().toList());
+        }));
   }
 
   /** With a new password for each declared owner that has none. */
   public static Definition completed(Definition definition) {
-    return definition.withServices(
-        (group, entry) -> {
-          DefinedService service = new DefinedService(group, entry);
-          if (!DeclaredDatabases.mayDeclare(service)) {
-            return entry.children();
-          }
-          Entry password = null;
-          if (DeclaredDatabases.declares(service)
-              && service.key(DeclaredDatabases.OWN_PASSWORD).isEmpty()) {
-            // An export without secrets refers to one that only its own cluster has.
-            password =
-                service
-                    .key(DeclaredDatabases.GENERATED_PASSWORD)
-                    .filter(file -> file.children().stream().noneMatch(Secrets::isReference))
-                    .orElseGet(DatabaseState::newPassword);
-          }
-          return with(service, DeclaredDatabases.GENERATED_PASSWORD, password);
-        });
+    return definition.withServices((group, entry) -> {
+      DefinedService service = new DefinedService(group, entry);
+      if (!DeclaredDatabases.mayDeclare(service)) {
+        return entry.children();
+      }
+      Entry password = null;
+      if (DeclaredDatabases.declares(service)
+          && service.key(DeclaredDatabases.OWN_PASSWORD).isEmpty()) {
+        // An export without secrets refers to one that only its own cluster has.
+        password =
+            service
+                .key(DeclaredDatabases.GENERATED_PASSWORD)
+                .filter(file -> file.children().stream().noneMatch(Secrets::isReference))
+                .orElseGet(DatabaseState::newPassword);
+      }
+      return with(service, DeclaredDatabases.GENERATED_PASSWORD, password);
+    });
   }
 
   private static Entry newPassword() {
@@ -213,11 +211,10 @@ public final class DatabaseState {
 
   private static Definition edited(
       Definition definition, Predicate<String> places, String name, @Nullable Entry value) {
-    return definition.withServices(
-        (group, entry) -> {
-          DefinedService service = new DefinedService(group, entry);
-          return places.test(service.place()) ? with(service, name, value) : entry.children();
-        });
+    return definition.withServices((group, entry) -> {
+      DefinedService service = new DefinedService(group, entry);
+      return places.test(service.place()) ? with(service, name, value) : entry.children();
+    });
   }
 
   /** The service's entries with this key or file replaced, or with null removed. */

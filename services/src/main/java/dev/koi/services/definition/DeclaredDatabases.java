@@ -163,10 +163,9 @@ public final class DeclaredDatabases {
             password(database),
             chosen);
     ConnectionString.objection(login)
-        .ifPresent(
-            why -> {
-              throw new IllegalArgumentException(why);
-            });
+        .ifPresent(why -> {
+          throw new IllegalArgumentException(why);
+        });
     return login;
   }
 

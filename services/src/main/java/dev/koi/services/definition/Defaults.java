@@ -35,26 +35,24 @@ final class Defaults {
     if (!definition.hasNewDefaults()) {
       return definition;
     }
-    return definition.withServices(
-        (_, service) -> {
-          List<Entry> keys = new ArrayList<>(service.children());
-          for (TemplateDefault each : of(service)) {
-            keys.add(Entries.at(Entries.value(each.key(), each.value()), service.at()));
-          }
-          return keys;
-        });
+    return definition.withServices((_, service) -> {
+      List<Entry> keys = new ArrayList<>(service.children());
+      for (TemplateDefault each : of(service)) {
+        keys.add(Entries.at(Entries.value(each.key(), each.value()), service.at()));
+      }
+      return keys;
+    });
   }
 
   /** One line for each key that it adds. */
   static List<String> effects(Definition definition) {
     List<String> lines = new ArrayList<>();
-    definition.forEachService(
-        (group, service) -> {
-          String place = (group + "/" + Entries.text(service)).replaceFirst("^default/", "");
-          for (TemplateDefault each : of(service)) {
-            lines.add("%s: %s %s: %s".formatted(place, each.key(), each.value(), each.effect()));
-          }
-        });
+    definition.forEachService((group, service) -> {
+      String place = (group + "/" + Entries.text(service)).replaceFirst("^default/", "");
+      for (TemplateDefault each : of(service)) {
+        lines.add("%s: %s %s: %s".formatted(place, each.key(), each.value(), each.effect()));
+      }
+    });
     return lines;
   }
 
@@ -103,12 +101,11 @@ final class Defaults {
     }
     // One node's own value of a key leaves the default to the others.
     return all.stream()
-        .filter(
-            each -> {
-              Set<String> keys = new HashSet<>(written);
-              keys.removeIf(key -> key.equals(each.key()) && !common.contains(key));
-              return each.appliesTo(keys);
-            })
+        .filter(each -> {
+          Set<String> keys = new HashSet<>(written);
+          keys.removeIf(key -> key.equals(each.key()) && !common.contains(key));
+          return each.appliesTo(keys);
+        })
         .toList();
   }
 

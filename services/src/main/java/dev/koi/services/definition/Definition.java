@@ -46,12 +46,11 @@ public final class Definition {
   /** Of entries that have this form, in any order. */
   public static Definition of(List<Entry> entries) {
     List<Entry> kept = new ArrayList<>(DefinitionTree.override(List.of(), entries));
-    kept.removeIf(
-        entry ->
-            entry.children().isEmpty()
-                && !isNewDefaults(entry)
-                && (!entry.key().equals(DefinitionTree.GROUP)
-                    || Entries.text(entry).equals(GroupName.DEFAULT.text())));
+    kept.removeIf(entry ->
+        entry.children().isEmpty()
+            && !isNewDefaults(entry)
+            && (!entry.key().equals(DefinitionTree.GROUP)
+                || Entries.text(entry).equals(GroupName.DEFAULT.text())));
     return new Definition(DefinitionTree.sorted(kept));
   }
 
@@ -172,15 +171,14 @@ public final class Definition {
       used.add(new Feature("probe_interval off", FeatureLevel.DEFAULTS));
     }
     forEachService((_, service) -> used.addAll(newParameters(service)));
-    forEachService(
-        (_, service) -> {
-          if (usesProbeOfContainer(service)) {
-            used.add(new Feature("probe_interval without probe", FeatureLevel.DEFAULTS));
-          }
-          if (suspendsUnit(service)) {
-            used.add(new Feature("suspend true for a unit", FeatureLevel.WIDER_SUSPENSION));
-          }
-        });
+    forEachService((_, service) -> {
+      if (usesProbeOfContainer(service)) {
+        used.add(new Feature("probe_interval without probe", FeatureLevel.DEFAULTS));
+      }
+      if (suspendsUnit(service)) {
+        used.add(new Feature("suspend true for a unit", FeatureLevel.WIDER_SUSPENSION));
+      }
+    });
     return used.stream()
         .filter(feature -> feature.level() > FeatureLevel.DEFINITION)
         .max(Comparator.comparingInt(Feature::level));

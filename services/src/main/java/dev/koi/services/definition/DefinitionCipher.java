@@ -243,15 +243,13 @@ public final class DefinitionCipher {
     String text = bundle.text();
     byte[] id = bundle.id().getBytes(StandardCharsets.UTF_8);
     return Stream.concat(Stream.of(new KnownKey(this, _ -> true)), others.stream())
-        .filter(
-            key ->
-                MessageDigest.isEqual(key.cipher().id(text).getBytes(StandardCharsets.UTF_8), id))
+        .filter(key ->
+            MessageDigest.isEqual(key.cipher().id(text).getBytes(StandardCharsets.UTF_8), id))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "the definition was written with another cluster key or password; to sign it"
-                        + " again, apply what `koi export --local` prints"));
+        .orElseThrow(() ->
+            new IOException(
+                "the definition was written with another cluster key or password; to sign it"
+                    + " again, apply what `koi export --local` prints"));
   }
 
   private Definition decrypt(Bundle bundle) throws IOException {

@@ -57,15 +57,14 @@ public final class DefinitionMerge {
   private Entry group(String name, Map<String, List<Entry>> byNode, List<String> runners) {
     Map<String, List<Entry>> keys = new LinkedHashMap<>();
     Map<String, Map<String, List<Entry>>> services = new TreeMap<>();
-    byNode.forEach(
-        (node, children) -> {
-          keys.put(node, children.stream().filter(e -> !DefinitionTree.isService(e)).toList());
-          for (Entry service : children.stream().filter(DefinitionTree::isService).toList()) {
-            services
-                .computeIfAbsent(Entries.text(service), _ -> new LinkedHashMap<>())
-                .put(node, service.children());
-          }
-        });
+    byNode.forEach((node, children) -> {
+      keys.put(node, children.stream().filter(e -> !DefinitionTree.isService(e)).toList());
+      for (Entry service : children.stream().filter(DefinitionTree::isService).toList()) {
+        services
+            .computeIfAbsent(Entries.text(service), _ -> new LinkedHashMap<>())
+            .put(node, service.children());
+      }
+    });
     List<Entry> children = new ArrayList<>(mostFrequent(keys.values()));
     if (keys.values().stream().map(Entries::write).distinct().count() > 1) {
       warnings.add(
@@ -79,15 +78,14 @@ public final class DefinitionMerge {
       // A node runs only the groups that its file has, but every node has the definition.
       children.add(Entries.value("runners", String.join(", ", expected)));
     }
-    services.forEach(
-        (service, having) -> {
-          String why = whyLocal(having, expected);
-          if (why == null) {
-            children.add(Entries.section(DefinitionTree.SERVICE, service, withNodeValues(having)));
-          } else {
-            warnings.add("%s/%s stays a local service: %s".formatted(name, service, why));
-          }
-        });
+    services.forEach((service, having) -> {
+      String why = whyLocal(having, expected);
+      if (why == null) {
+        children.add(Entries.section(DefinitionTree.SERVICE, service, withNodeValues(having)));
+      } else {
+        warnings.add("%s/%s stays a local service: %s".formatted(name, service, why));
+      }
+    });
     return Entries.section(DefinitionTree.GROUP, name, children);
   }
 
@@ -117,12 +115,10 @@ public final class DefinitionMerge {
    */
   private static List<Entry> split(Map<String, List<Entry>> byNode, Map<String, List<Entry>> own) {
     Map<String, Map<String, List<Entry>>> byId = new LinkedHashMap<>();
-    byNode.forEach(
-        (node, entries) ->
-            DefinitionTree.byId(entries)
-                .forEach(
-                    (id, same) ->
-                        byId.computeIfAbsent(id, _ -> new LinkedHashMap<>()).put(node, same)));
+    byNode.forEach((node, entries) ->
+        DefinitionTree.byId(entries)
+            .forEach((id, same) ->
+                byId.computeIfAbsent(id, _ -> new LinkedHashMap<>()).put(node, same)));
     List<Entry> common = new ArrayList<>();
     for (Map<String, List<Entry>> having : byId.values()) {
       Entry sample = having.values().iterator().next().getFirst();
@@ -140,12 +136,11 @@ public final class DefinitionMerge {
       }
       List<Entry> usual = everywhere ? mostFrequent(having.values()) : List.of();
       common.addAll(usual);
-      having.forEach(
-          (node, same) -> {
-            if (!Entries.write(same).equals(Entries.write(usual))) {
-              add(own, node, same);
-            }
-          });
+      having.forEach((node, same) -> {
+        if (!Entries.write(same).equals(Entries.write(usual))) {
+          add(own, node, same);
+        }
+      });
     }
     return common;
   }

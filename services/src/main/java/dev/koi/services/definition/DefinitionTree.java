@@ -52,19 +52,18 @@ final class DefinitionTree {
   static List<Entry> override(List<Entry> base, List<Entry> overrides) {
     Map<String, List<Entry>> merged = byId(base);
     byId(overrides)
-        .forEach(
-            (id, entries) -> {
-              Entry last = entries.getLast();
-              if (!last.section() || isFile(last)) {
-                boolean repeats = ServiceConf.REPEATABLE_KEYS.contains(last.key());
-                merged.put(id, repeats ? entries : List.of(last));
-                return;
-              }
-              List<Entry> children = new ArrayList<>();
-              merged.getOrDefault(id, List.of()).forEach(old -> children.addAll(old.children()));
-              List<Entry> more = entries.stream().flatMap(e -> e.children().stream()).toList();
-              merged.put(id, List.of(Entries.with(entries.getFirst(), override(children, more))));
-            });
+        .forEach((id, entries) -> {
+          Entry last = entries.getLast();
+          if (!last.section() || isFile(last)) {
+            boolean repeats = ServiceConf.REPEATABLE_KEYS.contains(last.key());
+            merged.put(id, repeats ? entries : List.of(last));
+            return;
+          }
+          List<Entry> children = new ArrayList<>();
+          merged.getOrDefault(id, List.of()).forEach(old -> children.addAll(old.children()));
+          List<Entry> more = entries.stream().flatMap(e -> e.children().stream()).toList();
+          merged.put(id, List.of(Entries.with(entries.getFirst(), override(children, more))));
+        });
     return merged.values().stream().flatMap(List::stream).toList();
   }
 

@@ -62,13 +62,12 @@ final class DependencyLinks {
   Definition writeOut() {
     return keys.isEmpty()
         ? definition
-        : definition.withServices(
-            (group, entry) ->
-                DefinitionTree.override(
-                    entry.children(),
-                    keys.getOrDefault(new DefinedService(group, entry).place(), List.of()).stream()
-                        .map(key -> Entries.at(key, entry.at()))
-                        .toList()));
+        : definition.withServices((group, entry) ->
+            DefinitionTree.override(
+                entry.children(),
+                keys.getOrDefault(new DefinedService(group, entry).place(), List.of()).stream()
+                    .map(key -> Entries.at(key, entry.at()))
+                    .toList()));
   }
 
   /** Whether a service starts after this one, or after a pooler of it. */
@@ -136,9 +135,8 @@ final class DependencyLinks {
 
   private void addLogin(DefinedService service, DefinedService server, @Nullable Entry driverKey) {
     Entries.all(Entries.inside(service.entry().children(), "environment"), "DATABASE_URL")
-        .forEach(
-            own ->
-                mistakes.add(new Mistake(own.at(), "remove DATABASE_URL: `uses` takes its place")));
+        .forEach(own ->
+            mistakes.add(new Mistake(own.at(), "remove DATABASE_URL: `uses` takes its place")));
     DatabaseDriver driver;
     try {
       driver = driverKey == null ? null : DatabaseDriver.parse(Entries.text(driverKey));
@@ -178,11 +176,9 @@ final class DependencyLinks {
   private void refuseOnSingleNodes(DefinedService service, String... names) {
     service
         .onSingleNodes(names)
-        .forEach(
-            key ->
-                mistakes.add(
-                    new Mistake(
-                        key.at(), DefinedService.nameOf(key) + " is the same on all nodes")));
+        .forEach(key ->
+            mistakes.add(
+                new Mistake(key.at(), DefinedService.nameOf(key) + " is the same on all nodes")));
   }
 
   /**

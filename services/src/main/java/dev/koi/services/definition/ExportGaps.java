@@ -42,22 +42,19 @@ public final class ExportGaps {
           found.addAll(changedPasswords(running, service));
           outsideFiles(service).stream()
               .filter(path -> !isInFolderOf(service, path))
-              .forEach(
-                  path ->
-                      found.add(
-                          "reads %s, which is not in the export; make it a `secret` of the service"
-                              .formatted(path)));
+              .forEach(path ->
+                  found.add(
+                      "reads %s, which is not in the export; make it a `secret` of the service"
+                          .formatted(path)));
         }
-        found.forEach(
-            gap ->
-                gaps.computeIfAbsent(running.place() + "\n" + gap, _ -> new TreeSet<>())
-                    .add(node.node()));
+        found.forEach(gap ->
+            gaps.computeIfAbsent(running.place() + "\n" + gap, _ -> new TreeSet<>())
+                .add(node.node()));
       }
     }
     return gaps.entrySet().stream()
-        .map(
-            gap ->
-                gap.getKey().replaceFirst("\n", " on " + String.join(", ", gap.getValue()) + " "))
+        .map(gap ->
+            gap.getKey().replaceFirst("\n", " on " + String.join(", ", gap.getValue()) + " "))
         .toList();
   }
 
@@ -65,11 +62,10 @@ public final class ExportGaps {
       ServiceDefinition running, ServiceDefinition exported) {
     return running.files().entrySet().stream()
         .filter(file -> file.getKey().startsWith("secrets/"))
-        .filter(
-            file -> {
-              ServiceFile known = exported.files().get(file.getKey());
-              return known == null || !known.content().equals(file.getValue().content());
-            })
+        .filter(file -> {
+          ServiceFile known = exported.files().get(file.getKey());
+          return known == null || !known.content().equals(file.getValue().content());
+        })
         .map(file -> "has its own " + file.getKey() + ", which is not in the export; see --local")
         .toList();
   }

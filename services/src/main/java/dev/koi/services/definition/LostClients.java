@@ -44,14 +44,13 @@ public final class LostClients {
     long others = lost.stream().map(ClientPath::client).distinct().count() - 1;
     return lost.stream()
         .findFirst()
-        .map(
-            first ->
-                "would no longer serve at %s port %d, to which %s is connected now%s"
-                    .formatted(
-                        first.address(),
-                        first.port(),
-                        first.client(),
-                        others > 0 ? ", and " + others + " more" : ""));
+        .map(first ->
+            "would no longer serve at %s port %d, to which %s is connected now%s"
+                .formatted(
+                    first.address(),
+                    first.port(),
+                    first.client(),
+                    others > 0 ? ", and " + others + " more" : ""));
   }
 
   /** A host's name may stand for any address. */

@@ -23,20 +23,17 @@ final class MissingUnits {
             .filter(entry -> DurationSlips.find(entry.key(), Entries.text(entry)) == null);
     return Stream.concat(durations("", definition.entries()), ofServices)
         .filter(entry -> Entries.text(entry).matches("0*[1-9][0-9]*"))
-        .map(
-            entry ->
-                "%s: %s: %s has no unit, so these are milliseconds; write %3$sms or %3$ss"
-                    .formatted(entry.valueAt(), entry.key(), Entries.text(entry)));
+        .map(entry ->
+            "%s: %s: %s has no unit, so these are milliseconds; write %3$sms or %3$ss"
+                .formatted(entry.valueAt(), entry.key(), Entries.text(entry)));
   }
 
   private static Stream<Entry> durations(String section, List<Entry> entries) {
     return entries.stream()
         .filter(entry -> !DefinitionTree.isService(entry))
-        .flatMap(
-            entry ->
-                entry.section()
-                    ? durations(entry.key(), entry.children())
-                    : Stream.of(entry)
-                        .filter(key -> DefinedSettings.isDuration(section, key.key())));
+        .flatMap(entry ->
+            entry.section()
+                ? durations(entry.key(), entry.children())
+                : Stream.of(entry).filter(key -> DefinedSettings.isDuration(section, key.key())));
   }
 }

@@ -30,16 +30,14 @@ final class PatroniPort {
 
   static List<Mistake> mistakes(Definition definition) {
     return Entries.all(Entries.inside(definition.entries(), "api"), "patroni_listen").stream()
-        .flatMap(
-            key ->
-                DefinedService.allOf(definition).stream()
-                    .filter(service -> port(service).filter(port -> names(key, port)).isPresent())
-                    .map(
-                        service ->
-                            new Mistake(
-                                key.valueAt(),
-                                "patroni_listen: that is the port of %s; Patroni's is 8008"
-                                    .formatted(Entries.text(service.entry())))))
+        .flatMap(key ->
+            DefinedService.allOf(definition).stream()
+                .filter(service -> port(service).filter(port -> names(key, port)).isPresent())
+                .map(service ->
+                    new Mistake(
+                        key.valueAt(),
+                        "patroni_listen: that is the port of %s; Patroni's is 8008"
+                            .formatted(Entries.text(service.entry())))))
         .toList();
   }
 

@@ -72,14 +72,13 @@ public final class PinnedValues {
     current.forEachService(
         (group, service) -> known.put(group + "/" + service.value(), values(service)));
     SortedSet<GroupName> groups = new TreeSet<>();
-    wanted.forEachService(
-        (group, service) -> {
-          if (!known
-              .getOrDefault(group + "/" + service.value(), List.of())
-              .containsAll(values(service))) {
-            groups.add(group);
-          }
-        });
+    wanted.forEachService((group, service) -> {
+      if (!known
+          .getOrDefault(group + "/" + service.value(), List.of())
+          .containsAll(values(service))) {
+        groups.add(group);
+      }
+    });
     return groups;
   }
 

@@ -41,13 +41,12 @@ final class PoolerLinks {
     if (links.isEmpty()) {
       return definition;
     }
-    return definition.withServices(
-        (group, entry) ->
-            DefinitionTree.override(
-                entry.children(),
-                keysOf(new DefinedService(group, entry).place()).stream()
-                    .map(key -> Entries.at(key, entry.at()))
-                    .toList()));
+    return definition.withServices((group, entry) ->
+        DefinitionTree.override(
+            entry.children(),
+            keysOf(new DefinedService(group, entry).place()).stream()
+                .map(key -> Entries.at(key, entry.at()))
+                .toList()));
   }
 
   private List<Entry> keysOf(String place) {
@@ -137,12 +136,11 @@ final class PoolerLinks {
     List<Entry> passwords = passwords(database);
     passwords.stream()
         .filter(each -> !Objects.equals(content(each), content(passwords.getFirst())))
-        .forEach(
-            each ->
-                error(
-                    each,
-                    "%s differs from that at %s; write it once, and koi gives it to both services"
-                        .formatted(PASSWORD, passwords.getFirst().at())));
+        .forEach(each ->
+            error(
+                each,
+                "%s differs from that at %s; write it once, and koi gives it to both services"
+                    .formatted(PASSWORD, passwords.getFirst().at())));
   }
 
   private static List<String> content(Entry file) {

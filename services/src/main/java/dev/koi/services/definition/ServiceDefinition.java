@@ -87,10 +87,9 @@ public record ServiceDefinition(
     return vip
         && files.isEmpty()
         && keys.stream()
-            .allMatch(
-                key ->
-                    ServiceKeys.has(key.key(), ServiceKey.Trait.PLAIN_ADDRESS)
-                        || "type vip".equals(line(key)));
+            .allMatch(key ->
+                ServiceKeys.has(key.key(), ServiceKey.Trait.PLAIN_ADDRESS)
+                    || "type vip".equals(line(key)));
   }
 
   private static String line(Entry key) {

@@ -70,27 +70,24 @@ final class SyntaxChecks {
   static void repeats(
       List<Entry> siblings, String path, boolean ofService, List<Mistake> mistakes) {
     DefinitionTree.byId(siblings)
-        .forEach(
-            (id, same) -> {
-              Entry first = same.getFirst();
-              boolean merges =
-                  first.section()
-                      && !DefinitionTree.isService(first)
-                      && !DefinitionTree.isFile(first);
-              boolean mayRepeat = ofService && ServiceConf.REPEATABLE_KEYS.contains(id);
-              if (same.size() > 1 && !merges && !mayRepeat) {
-                if (mistakes.stream().noneMatch(m -> m.at().equals(same.get(1).at()))) {
-                  String text = path + id + " is written twice, first at " + first.at();
-                  mistakes.add(new Mistake(same.get(1).at(), text));
-                }
-              } else if (first.section()) {
-                repeats(
-                    same.stream().flatMap(entry -> entry.children().stream()).toList(),
-                    path + id + ": ",
-                    DefinitionTree.isService(first)
-                        || (ofService && DefinitionTree.isNodeValues(first)),
-                    mistakes);
-              }
-            });
+        .forEach((id, same) -> {
+          Entry first = same.getFirst();
+          boolean merges =
+              first.section() && !DefinitionTree.isService(first) && !DefinitionTree.isFile(first);
+          boolean mayRepeat = ofService && ServiceConf.REPEATABLE_KEYS.contains(id);
+          if (same.size() > 1 && !merges && !mayRepeat) {
+            if (mistakes.stream().noneMatch(m -> m.at().equals(same.get(1).at()))) {
+              String text = path + id + " is written twice, first at " + first.at();
+              mistakes.add(new Mistake(same.get(1).at(), text));
+            }
+          } else if (first.section()) {
+            repeats(
+                same.stream().flatMap(entry -> entry.children().stream()).toList(),
+                path + id + ": ",
+                DefinitionTree.isService(first)
+                    || (ofService && DefinitionTree.isNodeValues(first)),
+                mistakes);
+          }
+        });
   }
 }

@@ -25,12 +25,11 @@ public record GroupFolders(Configuration configuration, NodeName node) {
     configuration
         .groups()
         .named()
-        .forEach(
-            (name, group) -> {
-              if (group.type() == GroupSpec.Type.SCRIPT) {
-                folders.put(name.text(), Path.of(group.folder()).toAbsolutePath());
-              }
-            });
+        .forEach((name, group) -> {
+          if (group.type() == GroupSpec.Type.SCRIPT) {
+            folders.put(name.text(), Path.of(group.folder()).toAbsolutePath());
+          }
+        });
     return folders;
   }
 

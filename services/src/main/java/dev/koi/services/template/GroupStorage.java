@@ -173,10 +173,9 @@ public final class GroupStorage {
 
   private String devices(@Nullable Integer priority) {
     return promotedBefore(priority)
-        .flatMap(
-            member ->
-                member.devices().stream()
-                    .map(pattern -> pattern + " " + member.template() + " " + member.name()))
+        .flatMap(member ->
+            member.devices().stream()
+                .map(pattern -> pattern + " " + member.template() + " " + member.name()))
         .collect(Collectors.joining("\n"));
   }
 

@@ -79,9 +79,8 @@ final class ParameterValues {
   static String expand(String text, Map<String, String> placeholders) {
     return PLACEHOLDER
         .matcher(text)
-        .replaceAll(
-            match ->
-                Matcher.quoteReplacement(placeholders.getOrDefault(match.group(), match.group())));
+        .replaceAll(match ->
+            Matcher.quoteReplacement(placeholders.getOrDefault(match.group(), match.group())));
   }
 
   /** The text of service.conf. */
@@ -95,19 +94,18 @@ final class ParameterValues {
     template.settings().forEach((key, value) -> settings.put(key, List.of(withValues(value))));
     Map<String, String> environment = new LinkedHashMap<>();
     Map<String, String> reloadable = new LinkedHashMap<>();
-    values.forEach(
-        (parameter, all) -> {
-          if (parameter.reloadable()) {
-            for (int index = 0; index < all.size(); index++) {
-              reloadable.put(parameter.settingName(index), all.get(index));
-            }
-          } else if (parameter.setting() != null) {
-            settings.put(parameter.setting(), all);
-          }
-          if (parameter.variable() != null) {
-            environment.put(parameter.variable(), all.getFirst());
-          }
-        });
+    values.forEach((parameter, all) -> {
+      if (parameter.reloadable()) {
+        for (int index = 0; index < all.size(); index++) {
+          reloadable.put(parameter.settingName(index), all.get(index));
+        }
+      } else if (parameter.setting() != null) {
+        settings.put(parameter.setting(), all);
+      }
+      if (parameter.variable() != null) {
+        environment.put(parameter.variable(), all.getFirst());
+      }
+    });
     settings.forEach((key, all) -> all.forEach(value -> writer.set(key, value)));
     writer.section("environment", environment);
     writer.section("settings", reloadable);
@@ -134,14 +132,13 @@ final class ParameterValues {
   /** The folders that the service's user needs. */
   List<Path> folders() {
     List<Path> folders = new ArrayList<>();
-    values.forEach(
-        (parameter, all) -> {
-          if (parameter.create() != Parameter.Create.NOTHING) {
-            boolean parent = parameter.create() == Parameter.Create.PARENT;
-            Path path = Path.of(all.getFirst());
-            folders.add(parent ? path.resolveSibling("") : path);
-          }
-        });
+    values.forEach((parameter, all) -> {
+      if (parameter.create() != Parameter.Create.NOTHING) {
+        boolean parent = parameter.create() == Parameter.Create.PARENT;
+        Path path = Path.of(all.getFirst());
+        folders.add(parent ? path.resolveSibling("") : path);
+      }
+    });
     return folders;
   }
 

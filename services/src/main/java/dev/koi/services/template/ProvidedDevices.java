@@ -28,11 +28,10 @@ record ProvidedDevices(List<String> declared, List<Parameter> parameters) {
               ? environment.get(variable)
               : parameter.fallback();
       if (value != null && PLAIN.matcher(value).matches()) {
-        patterns.replaceAll(
-            pattern ->
-                pattern
-                    .replace("{" + parameter.name() + "}", value)
-                    .replace("{" + parameter.name() + ":dm}", value.replace("-", "--")));
+        patterns.replaceAll(pattern ->
+            pattern
+                .replace("{" + parameter.name() + "}", value)
+                .replace("{" + parameter.name() + ":dm}", value.replace("-", "--")));
       }
     }
     return patterns.stream().filter(pattern -> !pattern.contains("{")).toList();

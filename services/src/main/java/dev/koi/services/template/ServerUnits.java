@@ -32,11 +32,10 @@ public record ServerUnits(List<String> patterns, Template.File script, Template.
   List<String> accepted(List<String> lines) {
     return lines.stream()
         .filter(line -> line.matches("\\w[\\w@:.\\\\-]{0,250}"))
-        .filter(
-            line ->
-                Stream.concat(patterns.stream(), Stream.of(OF_HAND_BACKS))
-                    .map(pattern -> FileSystems.getDefault().getPathMatcher("glob:" + pattern))
-                    .anyMatch(matcher -> matcher.matches(Path.of(line))))
+        .filter(line ->
+            Stream.concat(patterns.stream(), Stream.of(OF_HAND_BACKS))
+                .map(pattern -> FileSystems.getDefault().getPathMatcher("glob:" + pattern))
+                .anyMatch(matcher -> matcher.matches(Path.of(line))))
         .toList();
   }
 }

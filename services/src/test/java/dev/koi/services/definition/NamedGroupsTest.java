@@ -34,10 +34,9 @@ class NamedGroupsTest {
   void aWrongValueIsRefusedAtItsPlace(String text, int column, String cause) {
     assertThat(parse(text).mistakes())
         .singleElement()
-        .satisfies(
-            mistake -> {
-              assertThat(mistake.at()).hasToString("f:2:" + column);
-              assertThat(mistake.text()).contains(cause);
-            });
+        .satisfies(mistake -> {
+          assertThat(mistake.at()).hasToString("f:2:" + column);
+          assertThat(mistake.text()).contains(cause);
+        });
   }
 }

@@ -73,10 +73,8 @@ class SystemctlTest {
   @Test
   void namesTheUnitThatStaysBlocked() {
     assertThatIOException()
-        .isThrownBy(
-            () ->
-                Systemctl.awaitUnblocked(
-                    _ -> List.of(BLOCKED), Duration.ZERO, List.of("a.service")))
+        .isThrownBy(() ->
+            Systemctl.awaitUnblocked(_ -> List.of(BLOCKED), Duration.ZERO, List.of("a.service")))
         .withMessage("koi's drop-in still blocks a.service");
   }
 }

@@ -178,9 +178,8 @@ class UnitBlockTest {
     return text.lines()
         .filter(line -> line.startsWith(prefix))
         .map(line -> line.substring(line.indexOf("=|") + 2))
-        .anyMatch(
-            path ->
-                path.startsWith("!") ? !files.contains(path.substring(1)) : files.contains(path));
+        .anyMatch(path ->
+            path.startsWith("!") ? !files.contains(path.substring(1)) : files.contains(path));
   }
 
   private static ServiceUnits service(String group, Kind kind, String... units) {

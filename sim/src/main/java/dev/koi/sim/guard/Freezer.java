@@ -93,13 +93,12 @@ final class Freezer {
   }
 
   private void exit(boolean succeeded) {
-    guard.reap(
-        () -> {
-          ended = true;
-          if (!succeeded && cell.isStill(word)) {
-            failed.run();
-          }
-          guard.tell(new GuardWord.SuspensionChanged(cell.group));
-        });
+    guard.reap(() -> {
+      ended = true;
+      if (!succeeded && cell.isStill(word)) {
+        failed.run();
+      }
+      guard.tell(new GuardWord.SuspensionChanged(cell.group));
+    });
   }
 }

@@ -165,16 +165,15 @@ final class PairNode {
 
   private void tick() {
     later(chance.millis(30, 60), this::tick);
-    handle(
-        () -> {
-          if (state.leads()) {
-            lead();
-          }
-          apply(new RaftInput.Tick());
-          if (!state.isSavingSnapshot() && chance.once(0.03)) {
-            apply(new RaftInput.SnapshotTaken(state.commit(), Bytes.wrap(new byte[1_500])));
-          }
-        });
+    handle(() -> {
+      if (state.leads()) {
+        lead();
+      }
+      apply(new RaftInput.Tick());
+      if (!state.isSavingSnapshot() && chance.once(0.03)) {
+        apply(new RaftInput.SnapshotTaken(state.commit(), Bytes.wrap(new byte[1_500])));
+      }
+    });
   }
 
   private void lead() {

@@ -86,10 +86,9 @@ final class PairOracle {
   }
 
   private static boolean acts(Machine machine) {
-    return machine.is(
-        node ->
-            node.view().actsAlone()
-                || (node.state().mayAct() && node.state().members().voters().size() == 1));
+    return machine.is(node ->
+        node.view().actsAlone()
+            || (node.state().mayAct() && node.state().members().voters().size() == 1));
   }
 
   private void committed(Machine machine, History history, Entry entry) {

@@ -21,14 +21,13 @@ public record DelaysView(long spanMillis, List<Longest> longest) {
     return new DelaysView(
         history.span(nowMillis).toMillis(),
         history.longest().stream()
-            .map(
-                delay ->
-                    new Longest(
-                        delay.kind().word(),
-                        delay.about(),
-                        delay.took().toNanos() / 1000,
-                        delay.limit().toNanos() / 1000,
-                        Math.max(0, nowMillis - delay.wallMillis())))
+            .map(delay ->
+                new Longest(
+                    delay.kind().word(),
+                    delay.about(),
+                    delay.took().toNanos() / 1000,
+                    delay.limit().toNanos() / 1000,
+                    Math.max(0, nowMillis - delay.wallMillis())))
             .toList());
   }
 

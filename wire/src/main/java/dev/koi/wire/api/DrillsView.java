@@ -51,13 +51,12 @@ public record DrillsView(int version, List<Entry> drills) {
           drill.outcome().word(),
           drill.message(),
           drill.results().stream()
-              .map(
-                  result ->
-                      ProofView.of(
-                          result,
-                          result.failure() == null
-                              ? DrillProofs.State.PROVEN
-                              : DrillProofs.State.FAILED))
+              .map(result ->
+                  ProofView.of(
+                      result,
+                      result.failure() == null
+                          ? DrillProofs.State.PROVEN
+                          : DrillProofs.State.FAILED))
               .toList());
     }
   }

@@ -25,14 +25,13 @@ public record ImpactView(
   public static List<ImpactView> of(List<Impact> impacts) {
     return impacts.stream()
         .limit(MAX_LISTED)
-        .map(
-            each ->
-                new ImpactView(
-                    each.node().text(),
-                    each.group().text(),
-                    each.service() == null ? null : each.service().text(),
-                    word(each.kind()),
-                    each.words()))
+        .map(each ->
+            new ImpactView(
+                each.node().text(),
+                each.group().text(),
+                each.service() == null ? null : each.service().text(),
+                word(each.kind()),
+                each.words()))
         .toList();
   }
 

@@ -87,20 +87,19 @@ public record ReplicationView(
         required,
         quorum,
         replicas.stream()
-            .map(
-                r ->
-                    new Node(
-                        r.node,
-                        r.state,
-                        r.member,
-                        r.synchronous,
-                        null,
-                        null,
-                        r.restartPending,
-                        r.setAside,
-                        r.completeness,
-                        r.losesLeast,
-                        null))
+            .map(r ->
+                new Node(
+                    r.node,
+                    r.state,
+                    r.member,
+                    r.synchronous,
+                    null,
+                    null,
+                    r.restartPending,
+                    r.setAside,
+                    r.completeness,
+                    r.losesLeast,
+                    null))
             .toList(),
         maxFailoverLag,
         lastBackupMillis,

@@ -31,13 +31,12 @@ final class DeclareFields {
         });
     declarations
         .groups()
-        .forEach(
-            (name, definition) ->
-                out.addGroups(
-                    DeclareProto.GroupDefinition.newBuilder()
-                        .setSpec(SpecFields.group(name, definition.spec()).toByteString())
-                        .setLacksScript(definition.lacksScript())
-                        .setLeaseFromScript(definition.leaseFromScript())));
+        .forEach((name, definition) ->
+            out.addGroups(
+                DeclareProto.GroupDefinition.newBuilder()
+                    .setSpec(SpecFields.group(name, definition.spec()).toByteString())
+                    .setLacksScript(definition.lacksScript())
+                    .setLeaseFromScript(definition.leaseFromScript())));
     declarations.dropped().forEach(name -> out.addDropped(name.text()));
     return out.build();
   }

@@ -45,12 +45,11 @@ final class HealthFields {
   static NodeHealth health(HealthProto.NodeHealth health) {
     return new NodeHealth(
         health.getFindingsList().stream()
-            .map(
-                f ->
-                    f.hasValues()
-                        ? finding(f.getValues(), f.getText(), f.getNext())
-                            .noticeUnless(f.getEndangersFailover())
-                        : LegacyProblems.ofNode(f.getText(), f.getNext(), f.getEndangersFailover()))
+            .map(f ->
+                f.hasValues()
+                    ? finding(f.getValues(), f.getText(), f.getNext())
+                        .noticeUnless(f.getEndangersFailover())
+                    : LegacyProblems.ofNode(f.getText(), f.getNext(), f.getEndangersFailover()))
             .toList(),
         health.getLimitationsList(),
         health.getUnsteady(),
@@ -135,10 +134,8 @@ final class HealthFields {
     }
     boolean repeated =
         others.stream()
-            .anyMatch(
-                other ->
-                    impact(other) == impact(p)
-                        && LegacyProblems.repeats(p.getText(), other.getText()));
+            .anyMatch(other ->
+                impact(other) == impact(p) && LegacyProblems.repeats(p.getText(), other.getText()));
     return new ServiceProblem(
         impact, LegacyProblems.ofService(p.getText(), p.getAdvice()), null, repeated);
   }

@@ -93,10 +93,9 @@ public final class ReplicationFields {
         p.getRequired(),
         new SyncAssignment(p.getSyncNumber(), standbys, p.getSyncCount()),
         p.getHistoryList().stream()
-            .map(
-                b ->
-                    new ReplicaSet.Branch(
-                        new Epoch(b.getEpoch()), position(b.getPosition()), b.getLossy()))
+            .map(b ->
+                new ReplicaSet.Branch(
+                    new Epoch(b.getEpoch()), position(b.getPosition()), b.getLossy()))
             .toList(),
         p.hasLagLimit() ? lagLimit(p.getLagLimit()) : null);
   }
@@ -207,12 +206,11 @@ public final class ReplicationFields {
       b.setNamesSettings(true);
       facts
           .settings()
-          .forEach(
-              (name, digest) ->
-                  b.addSettings(
-                      ReplicationProto.ReplicaFacts.Setting.newBuilder()
-                          .setName(name)
-                          .setDigest(digest)));
+          .forEach((name, digest) ->
+              b.addSettings(
+                  ReplicationProto.ReplicaFacts.Setting.newBuilder()
+                      .setName(name)
+                      .setDigest(digest)));
     }
     if (facts.usable() != null) {
       b.setUsable(facts.usable());

@@ -21,9 +21,8 @@ final class PairFields {
   static RaftProto.Pair config(PairConfig pair) {
     RaftProto.Pair.Builder b = RaftProto.Pair.newBuilder().setTiebreak(tiebreak(pair.tiebreak()));
     pair.tokens()
-        .forEach(
-            (name, token) ->
-                b.addTokens(RaftProto.Token.newBuilder().setName(name.text()).setToken(token)));
+        .forEach((name, token) ->
+            b.addTokens(RaftProto.Token.newBuilder().setName(name.text()).setToken(token)));
     pair.ancestors().forEach(store -> b.addAncestors(Fields.uuid(store)));
     return b.build();
   }

@@ -165,17 +165,16 @@ public final class HandoverCodec {
             .setFreezable(service.freezable());
     service
         .promotedWith()
-        .forEach(
-            (action, script) ->
-                p.addPromotedWith(
-                    HandoverProto.PromotedScript.newBuilder()
-                        .setAction(action.word())
-                        .setPath(script.path())
-                        .setDevice(script.device())
-                        .setInode(script.inode())
-                        .setHash(script.hash())
-                        .setExecutable(script.executable())
-                        .setDefect(Objects.toString(script.defect(), ""))));
+        .forEach((action, script) ->
+            p.addPromotedWith(
+                HandoverProto.PromotedScript.newBuilder()
+                    .setAction(action.word())
+                    .setPath(script.path())
+                    .setDevice(script.device())
+                    .setInode(script.inode())
+                    .setHash(script.hash())
+                    .setExecutable(script.executable())
+                    .setDefect(Objects.toString(script.defect(), ""))));
     return p.build();
   }
 
@@ -216,12 +215,11 @@ public final class HandoverCodec {
 
   private static List<HandoverProto.ScriptSession> encodeSessions(List<Session> sessions) {
     return sessions.stream()
-        .map(
-            s ->
-                HandoverProto.ScriptSession.newBuilder()
-                    .setNumber(s.number())
-                    .setLabel(s.label())
-                    .build())
+        .map(s ->
+            HandoverProto.ScriptSession.newBuilder()
+                .setNumber(s.number())
+                .setLabel(s.label())
+                .build())
         .toList();
   }
 

@@ -96,12 +96,11 @@ final class DrainCompletion implements Plan.Completion {
     cluster
         .agreed()
         .groups()
-        .forEach(
-            (name, state) -> {
-              if (nodes.stream().anyMatch(state::isHeldBy)) {
-                held.add(name);
-              }
-            });
+        .forEach((name, state) -> {
+          if (nodes.stream().anyMatch(state::isHeldBy)) {
+            held.add(name);
+          }
+        });
   }
 
   @Override

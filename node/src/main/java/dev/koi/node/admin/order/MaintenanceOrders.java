@@ -164,11 +164,8 @@ final class MaintenanceOrders implements OrderType {
       List<GroupReport> reports =
           Groups.reports(peer).stream()
               .filter(r -> group == null || r.group().equals(group))
-              .filter(
-                  r ->
-                      node == null
-                          || node.equals(peer.id())
-                          || agreed.group(r.group()).isHeldBy(node))
+              .filter(r ->
+                  node == null || node.equals(peer.id()) || agreed.group(r.group()).isHeldBy(node))
               .toList();
       if (peer.isFresh(now, cluster.self().patience())) {
         if (reports.stream()

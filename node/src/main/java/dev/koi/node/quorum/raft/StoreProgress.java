@@ -76,22 +76,21 @@ public final class StoreProgress {
               "The disk of the store has not completed a write " + FOR_LONG,
               "check the disk of node.state_dir on this node, and `dmesg`"));
     }
-    followers.forEach(
-        (voter, stall) -> {
-          if (stall.exceeds(LIMIT, now)) {
-            findings.add(
-                ProblemKind.STORE_MEMBER_FAILED
-                    .of(
-                        "Store member "
-                            + voter.name()
-                            + " answers heartbeats but has stored no new entry "
-                            + FOR_LONG,
-                        "check the disk of "
-                            + voter.name()
-                            + ", and whether large packets reach it (path MTU)")
-                    .about(voter.name()));
-          }
-        });
+    followers.forEach((voter, stall) -> {
+      if (stall.exceeds(LIMIT, now)) {
+        findings.add(
+            ProblemKind.STORE_MEMBER_FAILED
+                .of(
+                    "Store member "
+                        + voter.name()
+                        + " answers heartbeats but has stored no new entry "
+                        + FOR_LONG,
+                    "check the disk of "
+                        + voter.name()
+                        + ", and whether large packets reach it (path MTU)")
+                .about(voter.name()));
+      }
+    });
     return findings;
   }
 }

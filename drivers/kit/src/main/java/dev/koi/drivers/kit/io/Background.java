@@ -24,17 +24,16 @@ public final class Background {
   public static boolean start(String name, Runnable task, Consumer<String> onFailure) {
     boolean starts = RUNNING.add(name);
     if (starts) {
-      THREADS.execute(
-          () -> {
-            try {
-              task.run();
-            } catch (RuntimeException e) {
-              onFailure.accept(
-                  name + " failed: " + (e instanceof Failure known ? known.text() : e.toString()));
-            } finally {
-              RUNNING.remove(name);
-            }
-          });
+      THREADS.execute(() -> {
+        try {
+          task.run();
+        } catch (RuntimeException e) {
+          onFailure.accept(
+              name + " failed: " + (e instanceof Failure known ? known.text() : e.toString()));
+        } finally {
+          RUNNING.remove(name);
+        }
+      });
     }
     return starts;
   }

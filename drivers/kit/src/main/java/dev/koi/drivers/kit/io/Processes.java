@@ -119,13 +119,12 @@ public final class Processes {
         .sorted()
         .filter(pid -> uses(pid, real))
         .findFirst()
-        .map(
-            pid ->
-                read(pid, "comm")
-                    + " (pid "
-                    + pid
-                    + ") uses it. Let that finish, or stop it: kill "
-                    + pid);
+        .map(pid ->
+            read(pid, "comm")
+                + " (pid "
+                + pid
+                + ") uses it. Let that finish, or stop it: kill "
+                + pid);
   }
 
   private static boolean uses(long pid, Path folder) {

@@ -112,13 +112,12 @@ public record Check(Instance db) {
               "SELECT CONCAT(user, ' from ', REGEXP_REPLACE(host, ':[0-9]+$', '')) AS client"
                   + " FROM information_schema.processlist"
                   + " WHERE host LIKE '%:%' AND user NOT LIKE 'koi\\_%' ORDER BY 1 LIMIT 1")
-          .forEach(
-              row ->
-                  db.out()
-                      .line(
-                          "KOI_CAUTION would reject its connected clients unless they use TLS,"
-                              + " such as the user "
-                              + row.text("client")));
+          .forEach(row ->
+              db.out()
+                  .line(
+                      "KOI_CAUTION would reject its connected clients unless they use TLS,"
+                          + " such as the user "
+                          + row.text("client")));
     } catch (Failure e) {
       db.out().line("The connected clients were not listed: " + e.text());
     }

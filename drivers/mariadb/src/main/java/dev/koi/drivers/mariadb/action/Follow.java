@@ -144,12 +144,11 @@ public final class Follow {
     GtidState state = held();
     new History(db)
         .standbyBreak()
-        .ifPresent(
-            cause ->
-                traits.add(
-                    cause.mayHideWrites()
-                        ? LocalData.Trait.HIDDEN_WRITES
-                        : LocalData.Trait.INCOMPLETE));
+        .ifPresent(cause ->
+            traits.add(
+                cause.mayHideWrites()
+                    ? LocalData.Trait.HIDDEN_WRITES
+                    : LocalData.Trait.INCOMPLETE));
     Map.of(
             LocalData.Trait.USED,
             true,
@@ -169,12 +168,11 @@ public final class Follow {
             theirs.hasLongTimestamps() && new DataUpgrade(db, db.data()).hasShortTimestamps(),
             LocalData.Trait.REINIT,
             db.has(Marker.REINIT))
-        .forEach(
-            (trait, applies) -> {
-              if (applies) {
-                traits.add(trait);
-              }
-            });
+        .forEach((trait, applies) -> {
+          if (applies) {
+            traits.add(trait);
+          }
+        });
     return new LocalData(state, traits);
   }
 

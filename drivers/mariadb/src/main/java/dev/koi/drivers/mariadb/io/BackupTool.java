@@ -38,10 +38,9 @@ public record BackupTool(Instance db) {
     // The tool reads only the copy's backup-my.cnf, which has the page size and the key plugin.
     Command.Result result =
         db.tool("mariadb-backup", "--prepare", "--target-dir=" + copy)
-            .observed(
-                pid ->
-                    progress.accept(
-                        "preparing the copy: " + (Processes.ioBytes(pid, "rchar") >> 20) + " MB"))
+            .observed(pid ->
+                progress.accept(
+                    "preparing the copy: " + (Processes.ioBytes(pid, "rchar") >> 20) + " MB"))
             .run();
     if (!result.ok()) {
       throw new Failure("Cannot prepare the copy: " + db.keepFailure("mariadb-backup", result));

@@ -230,14 +230,12 @@ public record DataDirectory(Instance db) {
   private static boolean hasOnlyKnownFiles(Path former) {
     boolean isDatabase = Files.isDirectory(former.resolve("mysql"));
     return Disk.list(former).stream()
-        .allMatch(
-            file ->
-                Stream.of(Marker.values())
-                        .anyMatch(
-                            marker -> marker.movesWithData() && marker.in(former).equals(file))
-                    || (isDatabase
-                        && (Files.isDirectory(file)
-                            || SERVER_FILE.matcher(Disk.name(file)).matches())));
+        .allMatch(file ->
+            Stream.of(Marker.values())
+                    .anyMatch(marker -> marker.movesWithData() && marker.in(former).equals(file))
+                || (isDatabase
+                    && (Files.isDirectory(file)
+                        || SERVER_FILE.matcher(Disk.name(file)).matches())));
   }
 
   private static void moveDatabase(Path from, Path to) {

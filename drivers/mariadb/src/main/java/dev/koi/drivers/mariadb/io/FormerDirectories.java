@@ -31,9 +31,8 @@ public record FormerDirectories(Instance db) {
   private List<FormerCopy> all() {
     return Disk.list(db.state()).stream()
         .filter(path -> Disk.name(path).matches("old-\\d{8}T\\d{6}Z"))
-        .map(
-            path ->
-                new FormerCopy(path.toString(), Files.exists(Marker.KOI_EXPIRES.in(path)), false))
+        .map(path ->
+            new FormerCopy(path.toString(), Files.exists(Marker.KOI_EXPIRES.in(path)), false))
         .toList();
   }
 

@@ -71,16 +71,15 @@ final class LogSelection {
     long[] formatEnd = {0};
     GtidState before = held;
     Transactions transactions =
-        new Transactions(
-            next -> {
-              choice = goesOn() ? plan.choose(held, next) : choice;
-              if (choice == RestorePlan.Choice.APPLY) {
-                held = held.plus(new GtidState(List.of(next.gtid())));
-                range[0] = range[0] == 0 ? next.offset() : range[0];
-                range[1] = next.end();
-                newestCommit = next.time();
-              }
-            });
+        new Transactions(next -> {
+          choice = goesOn() ? plan.choose(held, next) : choice;
+          if (choice == RestorePlan.Choice.APPLY) {
+            held = held.plus(new GtidState(List.of(next.gtid())));
+            range[0] = range[0] == 0 ? next.offset() : range[0];
+            range[1] = next.end();
+            newestCommit = next.time();
+          }
+        });
     LogFile.read(
         file,
         (offset, event) -> {

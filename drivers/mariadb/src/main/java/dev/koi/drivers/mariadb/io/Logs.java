@@ -94,11 +94,8 @@ public record Logs(Path data) {
 
   List<LogStart> startsFrom(long first) {
     return binaryLogsFrom(first).stream()
-        .flatMap(
-            file ->
-                stateBefore(file)
-                    .map(state -> new LogStart(number(Disk.name(file)), state))
-                    .stream())
+        .flatMap(file ->
+            stateBefore(file).map(state -> new LogStart(number(Disk.name(file)), state)).stream())
         .toList();
   }
 
@@ -143,16 +140,15 @@ public record Logs(Path data) {
     List<Transactions.Whole> first = new ArrayList<>();
     List<String> torn = new ArrayList<>();
     Transactions transactions =
-        new Transactions(
-            whole -> {
-              if (!torn.isEmpty()) {
-                throw damaged(torn.getFirst());
-              }
-              if (first.isEmpty()
-                  && whole.gtid().sequence() > applied.sequenceIn(whole.gtid().domain())) {
-                first.add(whole);
-              }
-            });
+        new Transactions(whole -> {
+          if (!torn.isEmpty()) {
+            throw damaged(torn.getFirst());
+          }
+          if (first.isEmpty()
+              && whole.gtid().sequence() > applied.sequenceIn(whole.gtid().domain())) {
+            first.add(whole);
+          }
+        });
     for (Path file : files(OptionFile.RELAY_LOG)) {
       String name = Disk.name(file);
       long size = file.toFile().length();

@@ -25,14 +25,13 @@ public record LongWork(Instance db, Connection session) {
         Processes.all().stream().filter(this::isBackup).map(pid -> "a backup (pid " + pid + ")");
     Stream<String> sessions =
         session.query(SESSIONS).stream()
-            .map(
-                row ->
-                    "%s by %s@%s (connection %s)"
-                        .formatted(
-                            row.flag("dumps") ? "a dump" : "a transaction of over a minute",
-                            row.text("user"),
-                            row.text("host"),
-                            row.text("id")));
+            .map(row ->
+                "%s by %s@%s (connection %s)"
+                    .formatted(
+                        row.flag("dumps") ? "a dump" : "a transaction of over a minute",
+                        row.text("user"),
+                        row.text("host"),
+                        row.text("id")));
     return Stream.concat(backups, sessions).toList();
   }
 

@@ -73,13 +73,12 @@ public final class OwnerAccount implements OwnerCatalog {
     return new OwnerAccounts(
         rows.stream()
             .filter(row -> !row.flag("is_anonymous"))
-            .map(
-                row ->
-                    new Account(
-                        row.text("Host"),
-                        Optional.of(row.text("hash")).filter(_ -> row.flag("is_native")),
-                        row.flag("is_blocked"),
-                        marked.contains(row.text("Host"))))
+            .map(row ->
+                new Account(
+                    row.text("Host"),
+                    Optional.of(row.text("hash")).filter(_ -> row.flag("is_native")),
+                    row.flag("is_blocked"),
+                    marked.contains(row.text("Host"))))
             .toList(),
         rows.stream().anyMatch(row -> row.flag("is_anonymous")));
   }

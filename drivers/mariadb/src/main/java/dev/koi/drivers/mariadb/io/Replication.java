@@ -167,10 +167,9 @@ public record Replication(Instance db, Connection session) {
     // An authority alone makes the receiver verify the chain, and RESET SLAVE ALL keeps it.
     String tls =
         db.authority()
-            .map(
-                file ->
-                    "1, MASTER_SSL_VERIFY_SERVER_CERT = %d, MASTER_SSL_CA = %s"
-                        .formatted(TlsRules.canBeCertified(host) ? 1 : 0, Sql.text(file)))
+            .map(file ->
+                "1, MASTER_SSL_VERIFY_SERVER_CERT = %d, MASTER_SSL_CA = %s"
+                    .formatted(TlsRules.canBeCertified(host) ? 1 : 0, Sql.text(file)))
             .orElse((encrypts ? 1 : 0) + ", MASTER_SSL_VERIFY_SERVER_CERT = 0, MASTER_SSL_CA = ''");
     session.run(
         ("CHANGE MASTER TO MASTER_HOST = %s, MASTER_PORT = %d, MASTER_USER = %s,"

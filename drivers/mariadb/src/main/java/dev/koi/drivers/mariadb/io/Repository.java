@@ -58,10 +58,9 @@ public record Repository(Instance db) {
   /** The oldest first. */
   public List<ArchivedTerm> terms() {
     return recorded("binlogs")
-        .map(
-            path ->
-                ArchivedTerm.parse(Disk.name(path), record(path))
-                    .resumedAt(GtidState.parse(Disk.firstLine(path.resolve(RESUMED)))))
+        .map(path ->
+            ArchivedTerm.parse(Disk.name(path), record(path))
+                .resumedAt(GtidState.parse(Disk.firstLine(path.resolve(RESUMED)))))
         .sorted(Comparator.comparingLong(ArchivedTerm::begun))
         .toList();
   }

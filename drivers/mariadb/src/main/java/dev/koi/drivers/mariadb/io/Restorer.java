@@ -78,14 +78,13 @@ public record Restorer(Instance db, RestorePlan plan) {
     logs.repairRelayLog();
     try (PrivateServer server = new PrivateServer(db, lines, data, work)) {
       String position = Sql.text(plan.backup().state().tips().text());
-      server.use(
-          session -> {
-            session.run("SET GLOBAL gtid_slave_pos = " + position);
-            // No table may be filtered out: with any filter, the applier skips ALTER SEQUENCE.
-            new Replication(db, session)
-                .applyRelayLog(data, "Restore to a moment before that, or from a later backup.");
-            session.run("RESET SLAVE ALL");
-          });
+      server.use(session -> {
+        session.run("SET GLOBAL gtid_slave_pos = " + position);
+        // No table may be filtered out: with any filter, the applier skips ALTER SEQUENCE.
+        new Replication(db, session)
+            .applyRelayLog(data, "Restore to a moment before that, or from a later backup.");
+        session.run("RESET SLAVE ALL");
+      });
     }
     logs.deleteRelayLog();
     return result;

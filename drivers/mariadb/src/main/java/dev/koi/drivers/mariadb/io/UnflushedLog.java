@@ -25,13 +25,12 @@ public record UnflushedLog(Instance db) {
       receiving.run();
       return;
     }
-    locked(
-        () -> {
-          if (!db.has(Marker.KOI_UNFLUSHED)) {
-            db.store(Marker.KOI_UNFLUSHED, bootId());
-          }
-          receiving.run();
-        });
+    locked(() -> {
+      if (!db.has(Marker.KOI_UNFLUSHED)) {
+        db.store(Marker.KOI_UNFLUSHED, bootId());
+      }
+      receiving.run();
+    });
   }
 
   /** Takes the node's position away if the record is of another boot. */
@@ -60,15 +59,14 @@ public record UnflushedLog(Instance db) {
 
   /** Ends the receiver, flushes the relay log, and deletes the record of this boot. */
   public void flush() {
-    flushAfter(
-        () -> {
-          Server server = new Server(db);
-          if (server.isReady()) {
-            try (Connection session = server.connect()) {
-              new Replication(db, session).endReceiver();
-            }
-          }
-        });
+    flushAfter(() -> {
+      Server server = new Server(db);
+      if (server.isReady()) {
+        try (Connection session = server.connect()) {
+          new Replication(db, session).endReceiver();
+        }
+      }
+    });
   }
 
   /** Deletes the record while the receiver goes on, if the service now flushes each event. */
@@ -82,12 +80,11 @@ public record UnflushedLog(Instance db) {
     if (!db.has(Marker.KOI_UNFLUSHED) || isOfAnotherBoot()) {
       return;
     }
-    locked(
-        () -> {
-          endUnflushedWrites.run();
-          new Logs(db.data()).flushRelayLog();
-          db.clear(Marker.KOI_UNFLUSHED);
-        });
+    locked(() -> {
+      endUnflushedWrites.run();
+      new Logs(db.data()).flushRelayLog();
+      db.clear(Marker.KOI_UNFLUSHED);
+    });
   }
 
   /** {@code status} may start the receiver while another action flushes. */

@@ -50,10 +50,9 @@ public final class AccountRules {
 
   public static boolean hasAllRights(List<String> grants) {
     return grants.stream()
-        .anyMatch(
-            grant ->
-                grant.startsWith("GRANT ALL PRIVILEGES ON *.* ")
-                    && grant.endsWith(" WITH GRANT OPTION"));
+        .anyMatch(grant ->
+            grant.startsWith("GRANT ALL PRIVILEGES ON *.* ")
+                && grant.endsWith(" WITH GRANT OPTION"));
   }
 
   /** Takes the rows of SHOW CREATE USER, which has a second one for an expired password. */

@@ -62,19 +62,17 @@ public enum KeptSetting {
   public static List<KeptSetting> changed(
       Row values, List<String> options, boolean isPrimary, boolean isRoleSettled) {
     return Stream.of(values())
-        .filter(
-            setting ->
-                switch (setting.kind) {
-                  case PLAIN, FLUSH -> true;
-                  case IDENTITY -> isRoleSettled;
-                  case OF_STANDBY, FILTER -> !isPrimary;
-                })
-        .filter(
-            setting ->
-                setting
-                    .in(options)
-                    .filter(wanted -> !plain(wanted).equals(plain(values.text(setting.variable()))))
-                    .isPresent())
+        .filter(setting ->
+            switch (setting.kind) {
+              case PLAIN, FLUSH -> true;
+              case IDENTITY -> isRoleSettled;
+              case OF_STANDBY, FILTER -> !isPrimary;
+            })
+        .filter(setting ->
+            setting
+                .in(options)
+                .filter(wanted -> !plain(wanted).equals(plain(values.text(setting.variable()))))
+                .isPresent())
         .toList();
   }
 

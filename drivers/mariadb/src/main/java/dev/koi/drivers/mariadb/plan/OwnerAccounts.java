@@ -32,11 +32,10 @@ public record OwnerAccounts(List<Account> accounts, boolean hasAnonymous) {
    */
   public record Account(String host, Optional<String> hash, boolean isBlocked, boolean isMarked) {
     private Password compare(String password) {
-      return hash.map(
-              stored ->
-                  stored.equalsIgnoreCase(Identities.passwordHash(password))
-                      ? Password.SAME
-                      : Password.DIFFERENT)
+      return hash.map(stored ->
+              stored.equalsIgnoreCase(Identities.passwordHash(password))
+                  ? Password.SAME
+                  : Password.DIFFERENT)
           .orElse(Password.UNKNOWN);
     }
   }

@@ -51,11 +51,10 @@ public final class RestorePlanner {
   /** Whether one is of another database. Each promotion has a server id of its own. SAFETY Q4. */
   public static boolean hasForeign(List<BackupSet> backups, GtidState history) {
     return backups.stream()
-        .anyMatch(
-            backup ->
-                backup.state().entries().stream()
-                    .filter(Identities::isOfKoi)
-                    .noneMatch(history::knowsWriter));
+        .anyMatch(backup ->
+            backup.state().entries().stream()
+                .filter(Identities::isOfKoi)
+                .noneMatch(history::knowsWriter));
   }
 
   private static long seconds(String time) {
@@ -116,10 +115,8 @@ public final class RestorePlanner {
         .filter(backup -> history.includes(backup.state()))
         .findFirst()
         .map(backup -> new RestorePlan(backup, history, before, last))
-        .orElseThrow(
-            () ->
-                new Failure(
-                    "No backup leads to that point. `koi replica backups` lists the periods."));
+        .orElseThrow(() ->
+            new Failure("No backup leads to that point. `koi replica backups` lists the periods."));
   }
 
   public static List<Period> periods(
@@ -154,11 +151,10 @@ public final class RestorePlanner {
   /** Whether none of the backups needs this master's log. The present master's always stays. */
   public static boolean isObsolete(ArchivedTerm term, List<BackupSet> backups) {
     return backups.stream()
-        .allMatch(
-            backup ->
-                term.archived() < backup.time()
-                    && (backup.state().includes(term.state())
-                        || !term.state().includes(backup.state())));
+        .allMatch(backup ->
+            term.archived() < backup.time()
+                && (backup.state().includes(term.state())
+                    || !term.state().includes(backup.state())));
   }
 
   /** Whether the archived logs can bring this backup to the end of the history. */

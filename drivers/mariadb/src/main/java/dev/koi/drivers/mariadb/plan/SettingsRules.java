@@ -120,21 +120,20 @@ public final class SettingsRules {
     }
     options
         .values()
-        .forEach(
-            (name, value) -> {
-              if (FILTER.matcher(name).matches() && !value.isEmpty()) {
-                refusals.add(name + " would keep commits from the standbys");
-              } else if (OptionFile.FOLDERS.contains(name) && !isDataDirectory(value, data)) {
-                refusals.add(name + " is not the data directory, so a copy could not replace it");
-              } else if (TABLESPACES.contains(name) && namesFolder(value)) {
-                refusals.add(
-                    name
-                        + " names a folder, so a copy would use the same files. Give only file"
-                        + " names");
-              } else if (name.equals("init_file")) {
-                refusals.add("koi needs init_file for itself");
-              }
-            });
+        .forEach((name, value) -> {
+          if (FILTER.matcher(name).matches() && !value.isEmpty()) {
+            refusals.add(name + " would keep commits from the standbys");
+          } else if (OptionFile.FOLDERS.contains(name) && !isDataDirectory(value, data)) {
+            refusals.add(name + " is not the data directory, so a copy could not replace it");
+          } else if (TABLESPACES.contains(name) && namesFolder(value)) {
+            refusals.add(
+                name
+                    + " names a folder, so a copy would use the same files. Give only file"
+                    + " names");
+          } else if (name.equals("init_file")) {
+            refusals.add("koi needs init_file for itself");
+          }
+        });
     return refusals.stream().map(text -> place + ": " + text + ".").toList();
   }
 

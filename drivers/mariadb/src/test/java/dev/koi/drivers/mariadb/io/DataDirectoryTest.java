@@ -56,12 +56,10 @@ class DataDirectoryTest {
     ServerOptions withoutData = new ServerOptions(Map.of("socket", named.toString()));
     assertThat(plain.socket(withoutData)).isEqualTo(own);
     Map.of(other, own, data, named)
-        .forEach(
-            (folder, expected) -> {
-              Map<String, String> file =
-                  Map.of("socket", named.toString(), "datadir", folder + "/");
-              assertThat(plain.socket(new ServerOptions(file))).isEqualTo(expected);
-            });
+        .forEach((folder, expected) -> {
+          Map<String, String> file = Map.of("socket", named.toString(), "datadir", folder + "/");
+          assertThat(plain.socket(new ServerOptions(file))).isEqualTo(expected);
+        });
     assertThat(new Configuration(instance("socket=" + named)).socket(withoutData)).isEqualTo(named);
   }
 }

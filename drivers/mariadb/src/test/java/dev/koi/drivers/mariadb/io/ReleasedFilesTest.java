@@ -66,17 +66,15 @@ class ReleasedFilesTest {
     assertThatCode(repository::claim).doesNotThrowAnyException();
     assertThat(repository.backups())
         .isNotEmpty()
-        .allSatisfy(
-            backup ->
-                assertThat(repository.backup(backup.label()).resolve("koi_record"))
-                    .hasContent(backup.text()));
+        .allSatisfy(backup ->
+            assertThat(repository.backup(backup.label()).resolve("koi_record"))
+                .hasContent(backup.text()));
     assertThat(repository.terms())
         .hasSizeGreaterThan(1)
-        .allSatisfy(
-            term ->
-                assertThat(repository.term(term.name()).resolve("koi_record"))
-                    .hasContent(
-                        level == 4 ? term.text() : term.text() + "\n" + repository.lastFile(term)));
+        .allSatisfy(term ->
+            assertThat(repository.term(term.name()).resolve("koi_record"))
+                .hasContent(
+                    level == 4 ? term.text() : term.text() + "\n" + repository.lastFile(term)));
   }
 
   @ParameterizedTest

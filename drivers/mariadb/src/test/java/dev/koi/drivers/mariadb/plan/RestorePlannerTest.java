@@ -55,13 +55,12 @@ class RestorePlannerTest {
             "backup", "B 0-2-30",
             "position 0-2-35", "B 0-2-40",
             "position 0-2-28", "A 0-2-40")
-        .forEach(
-            (to, expected) -> {
-              RestorePlan plan = plan(to, "");
-              assertThat(plan.backup().label() + " " + plan.history().tips().text())
-                  .as(to)
-                  .isEqualTo(expected);
-            });
+        .forEach((to, expected) -> {
+          RestorePlan plan = plan(to, "");
+          assertThat(plan.backup().label() + " " + plan.history().tips().text())
+              .as(to)
+              .isEqualTo(expected);
+        });
   }
 
   @Test
@@ -86,13 +85,12 @@ class RestorePlannerTest {
             "0-2-26 260", RestorePlan.Choice.LEAVE_TERM,
             "0-3-26 449", RestorePlan.Choice.APPLY,
             "0-3-26 450", RestorePlan.Choice.END)
-        .forEach(
-            (next, choice) -> {
-              Gtid gtid = Gtid.parse(Text.before(next, " "));
-              long time = Long.parseLong(Text.after(next, " "));
-              assertThat(plan.choose(held, new Transactions.Whole(gtid, "", 0, 0, time)))
-                  .isEqualTo(choice);
-            });
+        .forEach((next, choice) -> {
+          Gtid gtid = Gtid.parse(Text.before(next, " "));
+          long time = Long.parseLong(Text.after(next, " "));
+          assertThat(plan.choose(held, new Transactions.Whole(gtid, "", 0, 0, time)))
+              .isEqualTo(choice);
+        });
   }
 
   @Test
@@ -118,15 +116,14 @@ class RestorePlannerTest {
             List.of(run("1", "0-1-5", "0-1-12"), run("1", "0-1-12", "0-1-18")), true,
             List.of(run("1", "0-1-5", "0-1-12"), run("1", "0-1-13", "0-1-18")), false,
             List.of(run("1", "0-1-5", "0-1-7"), run("1", "0-1-9", "0-1-18")), true)
-        .forEach(
-            (first, leads) -> {
-              List<ArchivedRun> runs = new ArrayList<>(first);
-              runs.addAll(RUNS.subList(1, 3));
-              GtidState history = TERMS.getLast().state();
-              assertThat(RestorePlanner.leadsTo(BACKUPS.getFirst(), history, TERMS, runs))
-                  .as(first.toString())
-                  .isEqualTo(leads);
-            });
+        .forEach((first, leads) -> {
+          List<ArchivedRun> runs = new ArrayList<>(first);
+          runs.addAll(RUNS.subList(1, 3));
+          GtidState history = TERMS.getLast().state();
+          assertThat(RestorePlanner.leadsTo(BACKUPS.getFirst(), history, TERMS, runs))
+              .as(first.toString())
+              .isEqualTo(leads);
+        });
   }
 
   @Test

@@ -50,10 +50,8 @@ class SettingsRulesTest {
             "innodb_undo_directory=/undo", "not the data directory",
             "innodb_data_file_path=ibdata1:12M;/data/ibdata2:12M", "only file names",
             "require_secure_transport=1", "tls_ca")
-        .forEach(
-            (setting, cause) ->
-                assertThat(SettingsRules.settingRefusals(call(setting)).toString())
-                    .contains(cause));
+        .forEach((setting, cause) ->
+            assertThat(SettingsRules.settingRefusals(call(setting)).toString()).contains(cause));
     assertThat(SettingsRules.settingRefusals(call("binlog_storage_engine=innodb")).toString())
         .contains("no semi-synchronous");
     assertThat(

@@ -67,12 +67,10 @@ public record Backup(Instance pg) {
     List<String> errors = new ArrayList<>();
     found
         .all()
-        .forEach(
-            (key, facts) ->
-                backUp(facts, systemId, before.contains(key.toString()))
-                    .ifPresentOrElse(
-                        error -> errors.add(found.about(key, error)),
-                        () -> done.add(key.toString())));
+        .forEach((key, facts) ->
+            backUp(facts, systemId, before.contains(key.toString()))
+                .ifPresentOrElse(
+                    error -> errors.add(found.about(key, error)), () -> done.add(key.toString())));
     pg.conditions().clear("repository"); // `status` looks again
     pg.conditions().clear("archive");
     if (!errors.isEmpty()) {

@@ -77,13 +77,12 @@ public final class Copy {
 
   /** A drill's copy is never complete, so the next call removes what it may leave. */
   private void verify() {
-    create(
-        (server, lastCommit) -> {
-          new CopyCheck(pg, server).run();
-          lastCommit.ifPresent(
-              at -> pg.out().line("KOI_NEWEST_COMMIT " + at.replaceFirst("\\.\\d+", "")));
-          copy.remove();
-        });
+    create((server, lastCommit) -> {
+      new CopyCheck(pg, server).run();
+      lastCommit.ifPresent(
+          at -> pg.out().line("KOI_NEWEST_COMMIT " + at.replaceFirst("\\.\\d+", "")));
+      copy.remove();
+    });
   }
 
   private void discard() {

@@ -235,11 +235,10 @@ public final class Promote {
       Psql sql, Standbys standbys, RecoveryWatch recovery, String nextScript) {
     return sql.set("sync_setting", standbys.setting())
         .set("names", String.join(",", Standbys.wantedSlots(pg.call())))
-        .eachSecond(
-            () -> {
-              recovery.advances();
-              server.wakeSummarizer();
-            })
+        .eachSecond(() -> {
+          recovery.advances();
+          server.wakeSummarizer();
+        })
         .run(Psql.script("require-sync") + Psql.script("promote") + Psql.script(nextScript));
   }
 

@@ -222,13 +222,12 @@ public record Validate(Instance pg) {
     if (writes) {
       found.all().keySet().stream()
           .skip(1)
-          .forEach(
-              key ->
-                  pg.out()
-                      .line(
-                          "repo"
-                              + key
-                              + " gets WAL and backups too, and archiving stops while it fails"));
+          .forEach(key ->
+              pg.out()
+                  .line(
+                      "repo"
+                          + key
+                          + " gets WAL and backups too, and archiving stops while it fails"));
     }
   }
 }

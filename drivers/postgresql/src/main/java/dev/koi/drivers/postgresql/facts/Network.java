@@ -53,8 +53,7 @@ public record Network(String text, BigInteger address, int bits, int prefix) {
   /** Whether one of these networks contains this address. */
   public boolean isIn(List<Network> networks) {
     return networks.stream()
-        .anyMatch(
-            each ->
-                each.bits == bits && each.address.xor(address).bitLength() <= bits - each.prefix);
+        .anyMatch(each ->
+            each.bits == bits && each.address.xor(address).bitLength() <= bits - each.prefix);
   }
 }

@@ -24,12 +24,11 @@ public record Repositories(SortedMap<Long, RepositoryFacts> all) {
   /** The cause for each one that cannot be read. */
   public List<String> failures() {
     List<String> causes = new ArrayList<>();
-    all.forEach(
-        (key, facts) -> {
-          if (facts instanceof RepositoryFacts.Failing(String cause)) {
-            causes.add(about(key, cause));
-          }
-        });
+    all.forEach((key, facts) -> {
+      if (facts instanceof RepositoryFacts.Failing(String cause)) {
+        causes.add(about(key, cause));
+      }
+    });
     return causes;
   }
 

@@ -32,24 +32,21 @@ public record RepositoryOptions(Map<String, String> values) {
         }
       }
     }
-    environment.forEach(
-        (name, value) -> {
-          if (name.startsWith(VARIABLE)) {
-            options.put(
-                Text.after(name, VARIABLE).toLowerCase(Locale.ROOT).replace('_', '-'), value);
-          }
-        });
+    environment.forEach((name, value) -> {
+      if (name.startsWith(VARIABLE)) {
+        options.put(Text.after(name, VARIABLE).toLowerCase(Locale.ROOT).replace('_', '-'), value);
+      }
+    });
     SortedMap<Long, RepositoryOptions> all = new TreeMap<>();
-    options.forEach(
-        (name, value) -> {
-          Matcher parts = OPTION.matcher(name);
-          if (parts.matches()) {
-            long key = parts.group(1).isEmpty() ? 1 : Long.parseLong(parts.group(1));
-            all.computeIfAbsent(key, _ -> new RepositoryOptions(new TreeMap<>()))
-                .values
-                .put(parts.group(2), value);
-          }
-        });
+    options.forEach((name, value) -> {
+      Matcher parts = OPTION.matcher(name);
+      if (parts.matches()) {
+        long key = parts.group(1).isEmpty() ? 1 : Long.parseLong(parts.group(1));
+        all.computeIfAbsent(key, _ -> new RepositoryOptions(new TreeMap<>()))
+            .values
+            .put(parts.group(2), value);
+      }
+    });
     if (all.isEmpty()) {
       all.put(1L, new RepositoryOptions(Map.of()));
     }

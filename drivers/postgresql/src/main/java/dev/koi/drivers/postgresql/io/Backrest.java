@@ -62,9 +62,8 @@ public record Backrest(Instance pg) {
       options.put("pg1-socket-path", socket);
     }
     Command command = new Command(pg.call(), "pgbackrest").without("PGOPTIONS");
-    options.forEach(
-        (name, value) ->
-            command.with("PGBACKREST_" + name.replace('-', '_').toUpperCase(Locale.ROOT), value));
+    options.forEach((name, value) ->
+        command.with("PGBACKREST_" + name.replace('-', '_').toUpperCase(Locale.ROOT), value));
     if (!config.file().isEmpty()) {
       command.add("--config=" + config.file());
     }
@@ -96,17 +95,15 @@ public record Backrest(Instance pg) {
     boolean ok =
         command("--log-level-console=detail", "--log-level-stderr=off")
             .addAll(arguments)
-            .relay(
-                line -> {
-                  log.add(line);
-                  // The first backup after each change of master has this warning.
-                  if (line.contains("WARN: ") && !line.contains("a timeline switch has occurred")) {
-                    pg.out().line("pgBackRest: " + Text.after(line, "WARN: "));
-                  } else if (line.contains(" file ") && line.contains("%)")) {
-                    progress.advances(
-                        "copied " + Text.afterLast(Text.before(line, "%)"), " ") + " %");
-                  }
-                });
+            .relay(line -> {
+              log.add(line);
+              // The first backup after each change of master has this warning.
+              if (line.contains("WARN: ") && !line.contains("a timeline switch has occurred")) {
+                pg.out().line("pgBackRest: " + Text.after(line, "WARN: "));
+              } else if (line.contains(" file ") && line.contains("%)")) {
+                progress.advances("copied " + Text.afterLast(Text.before(line, "%)"), " ") + " %");
+              }
+            });
     return ok
         ? Optional.empty()
         : Optional.of(pg.failureLogs().keep("pgbackrest-" + arguments.getFirst(), log));

@@ -287,9 +287,8 @@ public record Configuration(Instance pg) {
     List<String> others = new ArrayList<>();
     nodes.values().forEach(others::addAll);
     peers().byNode().values().forEach(others::addAll);
-    nodes.replaceAll(
-        (place, heard) ->
-            place.endsWith("/" + pg.call().node()) ? Interfaces.sourcesTowards(others) : heard);
+    nodes.replaceAll((place, heard) ->
+        place.endsWith("/" + pg.call().node()) ? Interfaces.sourcesTowards(others) : heard);
     return Pooler.all(pg.call(), new PeerAddresses(nodes));
   }
 

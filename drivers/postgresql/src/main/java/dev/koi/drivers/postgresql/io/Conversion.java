@@ -149,10 +149,9 @@ public final class Conversion {
     }
     // pg_upgrade and its programs may have outlived the script.
     while (Processes.all().stream()
-            .filter(
-                pid ->
-                    Processes.worksIn(pid, next.state())
-                        && Processes.read(pid, "comm").startsWith("pg_"))
+            .filter(pid ->
+                Processes.worksIn(pid, next.state())
+                    && Processes.read(pid, "comm").startsWith("pg_"))
             .filter(pid -> Processes.signal(next.call(), pid, "KILL"))
             .count()
         > 0) {

@@ -19,16 +19,15 @@ final class CopyTool {
     boolean ok =
         tool.add("--progress")
             .with("PGOPTIONS", Psql.writableOptions(pg))
-            .relay(
-                line -> {
-                  Matcher progress = PROGRESS.matcher(line);
-                  if (progress.lookingAt()) {
-                    pg.out().progress("copied " + progress.group(1));
-                  } else {
-                    log.add(line);
-                    pg.out().line(line);
-                  }
-                });
+            .relay(line -> {
+              Matcher progress = PROGRESS.matcher(line);
+              if (progress.lookingAt()) {
+                pg.out().progress("copied " + progress.group(1));
+              } else {
+                log.add(line);
+                pg.out().line(line);
+              }
+            });
     return ok ? Optional.empty() : Optional.of(pg.failureLogs().keep(name, log));
   }
 }

@@ -89,9 +89,8 @@ public record DataDirectory(Instance pg) {
     return hasUserObject(base)
         || hasUserObject(directory.resolve("pg_tblspc"))
         || Disk.list(base).stream()
-            .anyMatch(
-                database ->
-                    hasUserObject(database) || Disk.hasContent(database.resolve(largeObjects)));
+            .anyMatch(database ->
+                hasUserObject(database) || Disk.hasContent(database.resolve(largeObjects)));
   }
 
   private static boolean hasUserObject(Path folder) {
@@ -110,14 +109,13 @@ public record DataDirectory(Instance pg) {
         Disk.list(pg.data("pg_tblspc")).stream().flatMap(link -> Disk.list(link).stream());
     return Stream.concat(Stream.of(pg.data("base")), tablespaces)
         .flatMap(folder -> Disk.list(folder).stream())
-        .filter(
-            database ->
-                Disk.anyName(
-                    database,
-                    name ->
-                        name.endsWith("_init")
-                            && !Disk.hasContent(database.resolve(name))
-                            && Disk.hasContent(database.resolve(Text.before(name, "_")))))
+        .filter(database ->
+            Disk.anyName(
+                database,
+                name ->
+                    name.endsWith("_init")
+                        && !Disk.hasContent(database.resolve(name))
+                        && Disk.hasContent(database.resolve(Text.before(name, "_")))))
         .map(database -> database.getFileName().toString())
         .toList();
   }
@@ -185,12 +183,11 @@ public record DataDirectory(Instance pg) {
   public List<Path> slots(boolean logical) {
     return Disk.list(pg.data("pg_replslot")).stream()
         .filter(Files::isDirectory)
-        .filter(
-            slot -> {
-              // A header of 16 bytes and a name of 64 come before the slot's database, or 0.
-              byte[] state = Disk.bytes(slot.resolve("state"));
-              return state.length >= 84 && logical == (ByteBuffer.wrap(state).getInt(80) != 0);
-            })
+        .filter(slot -> {
+          // A header of 16 bytes and a name of 64 come before the slot's database, or 0.
+          byte[] state = Disk.bytes(slot.resolve("state"));
+          return state.length >= 84 && logical == (ByteBuffer.wrap(state).getInt(80) != 0);
+        })
         .toList();
   }
 }

@@ -36,12 +36,11 @@ public record FormerDirectories(Instance pg) {
   private List<FormerCopy> all() {
     return Disk.list(Disk.parent(pg.data())).stream()
         .filter(path -> path.toString().startsWith(pg.data() + ".old-") && Files.isDirectory(path))
-        .map(
-            path ->
-                new FormerCopy(
-                    path.toString(),
-                    Files.exists(Marker.KOI_EXPIRES.in(path)),
-                    Files.exists(Marker.KOI_UNUSED.in(path))))
+        .map(path ->
+            new FormerCopy(
+                path.toString(),
+                Files.exists(Marker.KOI_EXPIRES.in(path)),
+                Files.exists(Marker.KOI_UNUSED.in(path))))
         .toList();
   }
 
@@ -153,10 +152,9 @@ public record FormerDirectories(Instance pg) {
   private List<FormerCopy> surplus(long keep) {
     return FormerCopy.surplus(
         named().stream()
-            .filter(
-                copy ->
-                    Files.exists(Marker.KOI_PROMOTED.in(Path.of(copy.name())))
-                        || !Files.exists(Marker.KOI_INDEPENDENT.in(Path.of(copy.name()))))
+            .filter(copy ->
+                Files.exists(Marker.KOI_PROMOTED.in(Path.of(copy.name())))
+                    || !Files.exists(Marker.KOI_INDEPENDENT.in(Path.of(copy.name()))))
             .toList(),
         keep);
   }

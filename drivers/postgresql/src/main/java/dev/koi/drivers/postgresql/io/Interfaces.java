@@ -21,11 +21,10 @@ public final class Interfaces {
     try {
       return NetworkInterface.networkInterfaces()
           .flatMap(device -> device.getInterfaceAddresses().stream())
-          .map(
-              each ->
-                  Text.before(each.getAddress().getHostAddress(), "%")
-                      + "/"
-                      + each.getNetworkPrefixLength())
+          .map(each ->
+              Text.before(each.getAddress().getHostAddress(), "%")
+                  + "/"
+                  + each.getNetworkPrefixLength())
           .toList();
     } catch (SocketException e) {
       throw unlisted(e);

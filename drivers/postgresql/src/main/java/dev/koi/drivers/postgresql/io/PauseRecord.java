@@ -21,9 +21,8 @@ public record PauseRecord(Instance pg) {
     String comment =
         Psql.answer(sql().run("SELECT shobj_description(to_regrole(:'role'), 'pg_authid')"));
     return Text.words(Text.after(comment, PREFIX)).stream()
-        .map(
-            word ->
-                new Pause(Text.before(word, "/"), URLDecoder.decode(Text.after(word, "/"), UTF_8)))
+        .map(word ->
+            new Pause(Text.before(word, "/"), URLDecoder.decode(Text.after(word, "/"), UTF_8)))
         .toList();
   }
 

@@ -103,10 +103,8 @@ final class PgUpgrade implements AutoCloseable {
   private static String startErrors(String log) {
     return cut(
         Text.lines(log).stream()
-            .filter(
-                line ->
-                    Text.containsAny(
-                        line, "FATAL:", "unrecognized", "invalid value", "syntax error"))
+            .filter(line ->
+                Text.containsAny(line, "FATAL:", "unrecognized", "invalid value", "syntax error"))
             .map(line -> Text.afterLast(line, ":  "))
             .collect(Collectors.joining("; ")));
   }

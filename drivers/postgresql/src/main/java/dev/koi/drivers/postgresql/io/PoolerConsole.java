@@ -208,9 +208,8 @@ public final class PoolerConsole implements AutoCloseable {
     // Before 1.24 there is only KILL, which ends all clients of a database and pauses it. Links to
     // a lost machine end by tcp_user_timeout, and the pooler's own lookup ends any that do not.
     if (stale.stream()
-        .map(
-            server ->
-                new InetSocketAddress(server.get("addr"), Integer.parseInt(server.get("port"))))
+        .map(server ->
+            new InetSocketAddress(server.get("addr"), Integer.parseInt(server.get("port"))))
         .distinct()
         .noneMatch(PoolerConsole::acceptsConnections)) {
       return;

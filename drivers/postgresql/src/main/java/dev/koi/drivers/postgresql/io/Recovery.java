@@ -142,9 +142,8 @@ public record Recovery(
 
   private Failure failure() {
     if (logged(FATAL)
-        .anyMatch(
-            cause ->
-                cause.contains("recovery ended before configured recovery target was reached"))) {
+        .anyMatch(cause ->
+            cause.contains("recovery ended before configured recovery target was reached"))) {
       return failure(plan.explainMiss(lastCommit(), source.isBeforeUpgrade()));
     }
     return new Failure("The recovery failed: " + source.failureLogs().keep(name, output()));

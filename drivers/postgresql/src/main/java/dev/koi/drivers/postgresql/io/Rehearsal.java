@@ -147,17 +147,14 @@ public final class Rehearsal implements AutoCloseable {
       }
       loaded.orFail("Cannot load the schema.");
       Text.lines(loaded.errors()).stream()
-          .filter(
-              line ->
-                  line.contains("ERROR:")
-                      && !line.contains("role \"" + superuser + "\" already exists"))
+          .filter(line ->
+              line.contains("ERROR:")
+                  && !line.contains("role \"" + superuser + "\" already exists"))
           .findFirst()
-          .ifPresent(
-              line ->
-                  old.out()
-                      .line(
-                          "The rehearsal lacks a part of the schema: "
-                              + Text.afterLast(line, ":  ")));
+          .ifPresent(line ->
+              old.out()
+                  .line(
+                      "The rehearsal lacks a part of the schema: " + Text.afterLast(line, ":  ")));
       copy.stopCleanly();
     }
     long begun = Time.millis();

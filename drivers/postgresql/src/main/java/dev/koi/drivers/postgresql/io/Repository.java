@@ -91,20 +91,16 @@ public final class Repository {
     Map<Long, RepositoryOptions> options = backrest.repositories();
     return backrest
         .readAll()
-        .map(
-            (key, facts) ->
-                Optional.ofNullable(options.get(key))
-                    .flatMap(RepositoryOptions::folder)
-                    .filter(
-                        folder ->
-                            !(facts instanceof RepositoryFacts.Failing)
-                                && !isUsable(Path.of(folder)))
-                    .<RepositoryFacts>map(
-                        folder ->
-                            new RepositoryFacts.Failing(
-                                "its path, %s, is no folder that %s can write. Is it mounted?"
-                                    .formatted(folder, Processes.user())))
-                    .orElse(facts));
+        .map((key, facts) ->
+            Optional.ofNullable(options.get(key))
+                .flatMap(RepositoryOptions::folder)
+                .filter(folder ->
+                    !(facts instanceof RepositoryFacts.Failing) && !isUsable(Path.of(folder)))
+                .<RepositoryFacts>map(folder ->
+                    new RepositoryFacts.Failing(
+                        "its path, %s, is no folder that %s can write. Is it mounted?"
+                            .formatted(folder, Processes.user())))
+                .orElse(facts));
   }
 
   private boolean isUsable(Path folder) {
@@ -152,13 +148,12 @@ public final class Repository {
     new Server(pg).wakeArchiver();
     return backrest
         .readAll()
-        .map(
-            (_, facts) ->
-                errors.isEmpty()
-                        || (facts instanceof RepositoryFacts.Stanza stanza
-                            && stanza.systemId().equals(systemId))
-                    ? facts
-                    : new RepositoryFacts.Failing(errors.getFirst()));
+        .map((_, facts) ->
+            errors.isEmpty()
+                    || (facts instanceof RepositoryFacts.Stanza stanza
+                        && stanza.systemId().equals(systemId))
+                ? facts
+                : new RepositoryFacts.Failing(errors.getFirst()));
   }
 
   public long highestTimeline(RepositoryFacts.Stanza stanza) {

@@ -70,14 +70,13 @@ public record Staging(Instance pg, String name) {
   public void moveWal() {
     Path wal = path().resolve("pg_wal");
     newWalFolder()
-        .ifPresent(
-            folder -> {
-              new Command(pg.call(), "cp", "-a", wal + "/.", folder)
-                  .run()
-                  .orFail("Cannot move the WAL to " + folder);
-              Disk.deleteTree(wal);
-              Disk.link(wal, folder);
-            });
+        .ifPresent(folder -> {
+          new Command(pg.call(), "cp", "-a", wal + "/.", folder)
+              .run()
+              .orFail("Cannot move the WAL to " + folder);
+          Disk.deleteTree(wal);
+          Disk.link(wal, folder);
+        });
   }
 
   static Command initdb(Instance pg, Path directory) {

@@ -163,17 +163,16 @@ public final class Starter {
     List<String> raised = new ArrayList<>();
     data.control()
         .limits()
-        .forEach(
-            (name, needed) -> {
-              long configured = Text.number(name, configuration.value(name));
-              if (configured < needed) {
-                pg.out()
-                    .line(
-                        "Starting with %s=%d instead of %d: a standby needs at least the primary's value"
-                            .formatted(name, needed, configured));
-                raised.add(name + "=" + needed);
-              }
-            });
+        .forEach((name, needed) -> {
+          long configured = Text.number(name, configuration.value(name));
+          if (configured < needed) {
+            pg.out()
+                .line(
+                    "Starting with %s=%d instead of %d: a standby needs at least the primary's value"
+                        .formatted(name, needed, configured));
+            raised.add(name + "=" + needed);
+          }
+        });
     if (!raised.isEmpty() && !configuration.isAttached()) {
       pg.set(Marker.LOWER_LIMITS_DUE);
     }

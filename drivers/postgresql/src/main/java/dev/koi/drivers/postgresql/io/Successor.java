@@ -49,14 +49,13 @@ public record Successor(Instance old, Instance next, long from, long to) {
         places.stream()
             .filter(path -> Files.isExecutable(Path.of(path)))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new Failure(
-                        ("PostgreSQL %d is not installed: there is no %s. Install %s, or give"
-                                + " --program. Version %d must stay: do not switch a dnf module,"
-                                + " and answer no if apt offers to upgrade the cluster.")
-                            .formatted(
-                                to, String.join(" or ", places), UpgradeRules.packages(to), from)));
+            .orElseThrow(() ->
+                new Failure(
+                    ("PostgreSQL %d is not installed: there is no %s. Install %s, or give"
+                            + " --program. Version %d must stay: do not switch a dnf module,"
+                            + " and answer no if apt offers to upgrade the cluster.")
+                        .formatted(
+                            to, String.join(" or ", places), UpgradeRules.packages(to), from)));
     return Files.isSymbolicLink(Path.of(program))
         ? Disk.real(Path.of(program)).toString()
         : program;

@@ -198,15 +198,14 @@ public final class Trial implements AutoCloseable {
     String place = " in file \"" + Pattern.quote(settingsFile.toString()) + "\" line \\d+";
     String causes =
         Text.lines(log).stream()
-            .filter(
-                line ->
-                    !Text.containsAny(
-                        line,
-                        "starting PostgreSQL",
-                        "listening on",
-                        "database system",
-                        "contains errors",
-                        "could not load"))
+            .filter(line ->
+                !Text.containsAny(
+                    line,
+                    "starting PostgreSQL",
+                    "listening on",
+                    "database system",
+                    "contains errors",
+                    "could not load"))
             .map(line -> MESSAGE.matcher(line.replaceFirst(place, "")))
             .filter(Matcher::find)
             .map(found -> found.group(1))

@@ -35,11 +35,10 @@ public record WalArchive(Instance pg) {
 
   public List<String> spooled() {
     return Disk.names(spool()).stream()
-        .filter(
-            name ->
-                name.length() >= 8
-                    && !name.startsWith(".")
-                    && Files.isRegularFile(spool().resolve(name)))
+        .filter(name ->
+            name.length() >= 8
+                && !name.startsWith(".")
+                && Files.isRegularFile(spool().resolve(name)))
         .toList();
   }
 

@@ -19,13 +19,12 @@ public record WalScanner(Instance pg, ControlData control) {
     Position checkpoint = control.checkpoint();
     return onNewerTimeline(checkpoint.timeline())
         .or(() -> after(checkpoint))
-        .orElseThrow(
-            () ->
-                new Failure(
-                    "The WAL in "
-                        + pg.data()
-                        + " lacks the checkpoint at "
-                        + Lsn.format(checkpoint.lsn())));
+        .orElseThrow(() ->
+            new Failure(
+                "The WAL in "
+                    + pg.data()
+                    + " lacks the checkpoint at "
+                    + Lsn.format(checkpoint.lsn())));
   }
 
   /** The end of the newest timeline after this one that has a record. */
@@ -66,10 +65,8 @@ public record WalScanner(Instance pg, ControlData control) {
                 Lsn.format(start.lsn()),
                 first,
                 files.getLast())
-            .observed(
-                pid ->
-                    pg.out()
-                        .progress("read " + (Processes.ioBytes(pid, "rchar") >> 20) + " MB of WAL"))
+            .observed(pid ->
+                pg.out().progress("read " + (Processes.ioBytes(pid, "rchar") >> 20) + " MB of WAL"))
             .run();
     try {
       return Position.ofWalDump(start.timeline(), dump.out(), dump.errors());

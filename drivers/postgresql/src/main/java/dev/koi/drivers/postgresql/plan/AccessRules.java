@@ -58,9 +58,8 @@ public record AccessRules(Invocation call, String user, @Nullable String service
   /** At the end, the administrator's rules win. The service's own rules replace the default. */
   private List<String> last() {
     return Text.words(call.get("CLIENT_NETWORKS", serviceRules == null ? "samenet" : "")).stream()
-        .map(
-            network ->
-                (requiresTls() ? "hostssl" : "host") + " all all " + network + " scram-sha-256")
+        .map(network ->
+            (requiresTls() ? "hostssl" : "host") + " all all " + network + " scram-sha-256")
         .toList();
   }
 
@@ -94,9 +93,8 @@ public record AccessRules(Invocation call, String user, @Nullable String service
         Text.lines(file).stream()
             .filter(line -> !line.endsWith(MARK))
             .map(line -> Text.words(Text.before(Text.before(line, "#"), "\r")))
-            .filter(
-                words ->
-                    words.size() == 1 || (words.size() > 1 && !words.get(1).equals("replication")))
+            .filter(words ->
+                words.size() == 1 || (words.size() > 1 && !words.get(1).equals("replication")))
             .map(words -> String.join(" ", words))
             .toList());
   }
@@ -107,13 +105,11 @@ public record AccessRules(Invocation call, String user, @Nullable String service
   public static String handedBack(String file) {
     return Text.ofLines(
         Text.lines(file).stream()
-            .filter(
-                line ->
-                    !(line.contains(" " + ROLE + " ")
-                        && (line.endsWith(" scram-sha-256" + MARK) || NodeRules.isNodeRule(line))))
-            .map(
-                line ->
-                    line.endsWith(MARK) ? line.substring(0, line.length() - MARK.length()) : line)
+            .filter(line ->
+                !(line.contains(" " + ROLE + " ")
+                    && (line.endsWith(" scram-sha-256" + MARK) || NodeRules.isNodeRule(line))))
+            .map(line ->
+                line.endsWith(MARK) ? line.substring(0, line.length() - MARK.length()) : line)
             .toList());
   }
 }

@@ -29,12 +29,11 @@ public record ArchiveTimelines(
   TimelineHistory history(long timeline) {
     return histories
         .apply(timeline)
-        .orElseThrow(
-            () ->
-                new Failure(
-                    "The archive lacks timeline "
-                        + timeline
-                        + ". `koi status` says whether archiving fails."));
+        .orElseThrow(() ->
+            new Failure(
+                "The archive lacks timeline "
+                    + timeline
+                    + ". `koi status` says whether archiving fails."));
   }
 
   /** Without the file, no restore counts as shared. */
@@ -116,9 +115,8 @@ public record ArchiveTimelines(
     String origin =
         history
             .restoreNotIn(other)
-            .map(
-                restore ->
-                    "comes from a restore at " + Instant.ofEpochSecond(restore.time()) + ", and ")
+            .map(restore ->
+                "comes from a restore at " + Instant.ofEpochSecond(restore.time()) + ", and ")
             .orElse("");
     return "Timeline %d %swas last written at %s."
         .formatted(history.timeline(), origin, Instant.ofEpochSecond(lastWrite));

@@ -39,19 +39,17 @@ public record BackrestConfig(
     options.putAll(section(text, stanza));
     Map<String, String> files = new TreeMap<>();
     Set<String> missing = new TreeSet<>();
-    options.forEach(
-        (option, path) -> {
-          Matcher inside = installed.matcher(path);
-          String name =
-              call.action().equals("validate") && inside.matches() ? inside.group(1) : path;
-          if (CERTIFICATE.matcher(option).matches() && !name.startsWith("/")) {
-            if (isInFolder.test(name)) {
-              files.put(option, call.folder() + "/" + name);
-            } else {
-              missing.add(name);
-            }
-          }
-        });
+    options.forEach((option, path) -> {
+      Matcher inside = installed.matcher(path);
+      String name = call.action().equals("validate") && inside.matches() ? inside.group(1) : path;
+      if (CERTIFICATE.matcher(option).matches() && !name.startsWith("/")) {
+        if (isInFolder.test(name)) {
+          files.put(option, call.folder() + "/" + name);
+        } else {
+          missing.add(name);
+        }
+      }
+    });
     return new BackrestConfig(
         stanza, call.folder() + "/pgbackrest.conf", files, List.copyOf(missing));
   }
@@ -64,10 +62,9 @@ public record BackrestConfig(
   /** pgBackRest's error for a missing certificate does not name the file. Ends with a space. */
   public String missingFilesAdvice() {
     return missing.stream()
-        .map(
-            name ->
-                "pgbackrest.conf names %s, which the service lacks. Add `secret %s { }` to it. "
-                    .formatted(name, name))
+        .map(name ->
+            "pgbackrest.conf names %s, which the service lacks. Add `secret %s { }` to it. "
+                .formatted(name, name))
         .collect(Collectors.joining());
   }
 

@@ -44,21 +44,18 @@ public final class Inheritance {
   /** Each setting takes the place of its line or its comment, where a user would look for it. */
   public static String withSettings(String file, Map<String, String> settings) {
     List<String> lines = new ArrayList<>(Text.lines(file));
-    settings.forEach(
-        (name, value) -> {
-          String line = SettingsText.line(name, value) + " # as on the master";
-          int place = lastMatch(lines, "(?i)\\s*" + Pattern.quote(name) + "\\s*=.*");
-          if (place < 0) {
-            place = lastMatch(lines, "(?i)#" + Pattern.quote(name) + " =.*");
-          }
-          if (place < 0) {
-            lines.add(line);
-          } else if (!lines
-              .get(place)
-              .matches("[^#]*= '?" + Pattern.quote(value) + "'?\\s*(#.*)?")) {
-            lines.set(place, line);
-          }
-        });
+    settings.forEach((name, value) -> {
+      String line = SettingsText.line(name, value) + " # as on the master";
+      int place = lastMatch(lines, "(?i)\\s*" + Pattern.quote(name) + "\\s*=.*");
+      if (place < 0) {
+        place = lastMatch(lines, "(?i)#" + Pattern.quote(name) + " =.*");
+      }
+      if (place < 0) {
+        lines.add(line);
+      } else if (!lines.get(place).matches("[^#]*= '?" + Pattern.quote(value) + "'?\\s*(#.*)?")) {
+        lines.set(place, line);
+      }
+    });
     return Text.ofLines(lines);
   }
 

@@ -44,13 +44,12 @@ public final class LoginRules {
     ofKind("ldap ", rows).stream()
         .filter(row -> !anyAnswers(row, answers))
         .findFirst()
-        .map(
-            row ->
-                Finding.problem(
-                    LOCKED_OUT,
-                    "pg_hba.conf on %s checks logins at the LDAP server %s, which does not answer"
-                        .formatted(node, Text.after(row, " ")),
-                    "repair that server or the way to it, or correct the rule"))
+        .map(row ->
+            Finding.problem(
+                LOCKED_OUT,
+                "pg_hba.conf on %s checks logins at the LDAP server %s, which does not answer"
+                    .formatted(node, Text.after(row, " ")),
+                "repair that server or the way to it, or correct the rule"))
         .ifPresent(findings::add);
     return findings;
   }

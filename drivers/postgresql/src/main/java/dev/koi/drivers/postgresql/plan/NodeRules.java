@@ -44,10 +44,8 @@ public record NodeRules(
       Matcher rule = SUBNET_RULE.matcher(line);
       if (!call.has("PEER_NETWORKS") && rule.matches()) {
         routedNodes(rule.group(2) != null)
-            .forEach(
-                (address, node) ->
-                    lines.add(
-                        rule.group(1) + " " + address + METHOD + " # node " + node + " # koi"));
+            .forEach((address, node) ->
+                lines.add(rule.group(1) + " " + address + METHOD + " # node " + node + " # koi"));
       }
     }
     return lines.equals(before) ? file : Text.ofLines(lines);
@@ -66,12 +64,11 @@ public record NodeRules(
       Network.among(pooler.hosts()).forEach(source -> nodes.putIfAbsent(source, pooler.host()));
     }
     Map<String, String> routed = new LinkedHashMap<>();
-    nodes.forEach(
-        (source, node) -> {
-          if (source.prefix() == source.bits() && !source.isIn(subnets)) {
-            routed.put(source.text(), node);
-          }
-        });
+    nodes.forEach((source, node) -> {
+      if (source.prefix() == source.bits() && !source.isIn(subnets)) {
+        routed.put(source.text(), node);
+      }
+    });
     return routed;
   }
 }

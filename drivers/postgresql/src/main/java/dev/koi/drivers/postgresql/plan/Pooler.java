@@ -47,12 +47,11 @@ public record Pooler(String host, int port, boolean managed, List<String> nodeAd
       int port = (int) Text.number("pooler_groups", Text.after(pool, ":"));
       nodes
           .byNode()
-          .forEach(
-              (place, addresses) -> {
-                if (place.startsWith(Text.before(pool, ":") + "/") && !addresses.isEmpty()) {
-                  linked.add(new Pooler(Text.after(place, "/"), port, true, addresses));
-                }
-              });
+          .forEach((place, addresses) -> {
+            if (place.startsWith(Text.before(pool, ":") + "/") && !addresses.isEmpty()) {
+              linked.add(new Pooler(Text.after(place, "/"), port, true, addresses));
+            }
+          });
     }
     return linked;
   }
@@ -95,11 +94,10 @@ public record Pooler(String host, int port, boolean managed, List<String> nodeAd
   /** Whether the master's list has this one. It lacks one that a roll-out is still adding. */
   public boolean isKnownToMaster(Invocation call, String ofMaster) {
     return Text.words(ofMaster.replace(',', ' ')).stream()
-        .anyMatch(
-            word ->
-                groups(call).contains(word)
-                    ? !nodeAddresses.isEmpty() && word.endsWith(":" + port)
-                    : isAt(word) || isAt(word + ":" + DEFAULT_PORT));
+        .anyMatch(word ->
+            groups(call).contains(word)
+                ? !nodeAddresses.isEmpty() && word.endsWith(":" + port)
+                : isAt(word) || isAt(word + ":" + DEFAULT_PORT));
   }
 
   public static boolean anyManaged(Invocation call) {

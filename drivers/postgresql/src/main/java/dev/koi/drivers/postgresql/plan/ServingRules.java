@@ -67,18 +67,17 @@ public record ServingRules(Invocation call, Serving master, Serving own, List<Ne
 
   private Optional<Finding> lackOfRules() {
     return refusedClient()
-        .map(
-            client ->
-                Finding.problem(
-                        REFUSES_CLIENTS,
-                        "pg_hba.conf on %s would not admit %s, as that of the master %s does"
-                            .formatted(call.node(), client, call.master()),
-                        "first check that clients can log in at the master; if so, move its rules"
-                            + " into the service's file pg_hba.conf, or copy them to that node and"
-                            + " run `koi reload "
-                            + call.service()
-                            + "`")
-                    .fromLevel(6, call));
+        .map(client ->
+            Finding.problem(
+                    REFUSES_CLIENTS,
+                    "pg_hba.conf on %s would not admit %s, as that of the master %s does"
+                        .formatted(call.node(), client, call.master()),
+                    "first check that clients can log in at the master; if so, move its rules"
+                        + " into the service's file pg_hba.conf, or copy them to that node and"
+                        + " run `koi reload "
+                        + call.service()
+                        + "`")
+                .fromLevel(6, call));
   }
 
   /** The rules can only change their answer where a network begins or ends. */
@@ -126,11 +125,10 @@ public record ServingRules(Invocation call, Serving master, Serving own, List<Ne
   /** A host name is not resolved. In doubt, the standby's rule for one is taken to admit. */
   private List<Rule> at(Network address, List<Rule> rules, boolean lenient) {
     return rules.stream()
-        .filter(
-            rule ->
-                networks(rule).isEmpty()
-                    ? lenient && admits(rule) && !master.rules().contains(rule)
-                    : address.isIn(networks(rule)))
+        .filter(rule ->
+            networks(rule).isEmpty()
+                ? lenient && admits(rule) && !master.rules().contains(rule)
+                : address.isIn(networks(rule)))
         .toList();
   }
 
@@ -169,12 +167,11 @@ public record ServingRules(Invocation call, Serving master, Serving own, List<Ne
   private static Optional<Rule> first(List<Rule> rules, Login login, List<Rule> doubtful) {
     return rules.stream()
         .filter(rule -> !rule.type().equals(login.tls() ? "hostnossl" : "hostssl"))
-        .filter(
-            rule -> {
-              boolean lenient = admits(rule) && doubtful.contains(rule);
-              return covers(rule.databases(), login.database(), lenient)
-                  && covers(rule.users(), login.user(), lenient);
-            })
+        .filter(rule -> {
+          boolean lenient = admits(rule) && doubtful.contains(rule);
+          return covers(rule.databases(), login.database(), lenient)
+              && covers(rule.users(), login.user(), lenient);
+        })
         .findFirst();
   }
 

@@ -43,13 +43,11 @@ public final class SettingsRules {
   /** The names in {@code settings} that koi sets itself, and ignores. */
   public static List<String> managed(Parameters parameters) {
     return parameters.call().settings().keySet().stream()
-        .filter(
-            name ->
-                MANAGED.matcher(name).matches()
-                    || (parameters.hasStanza()
-                        && name.matches("(?i)archive_(command|library|mode)"))
-                    || (parameters.keepsLogicalSlots()
-                        && name.matches("(?i)wal_level|synchronized_standby_slots")))
+        .filter(name ->
+            MANAGED.matcher(name).matches()
+                || (parameters.hasStanza() && name.matches("(?i)archive_(command|library|mode)"))
+                || (parameters.keepsLogicalSlots()
+                    && name.matches("(?i)wal_level|synchronized_standby_slots")))
         .toList();
   }
 
@@ -86,9 +84,8 @@ public final class SettingsRules {
 
   private static boolean has(Invocation call, String name, String values) {
     return call.settings().entrySet().stream()
-        .anyMatch(
-            each ->
-                each.getKey().equalsIgnoreCase(name) && each.getValue().matches("(?i)" + values));
+        .anyMatch(each ->
+            each.getKey().equalsIgnoreCase(name) && each.getValue().matches("(?i)" + values));
   }
 
   private static boolean introduces(

@@ -25,13 +25,12 @@ public final class WalRules {
   public static List<String> unarchived(
       List<String> files, Set<String> markers, Position end, Segments segments) {
     return files.stream()
-        .filter(
-            file ->
-                markers.contains(file + ".ready")
-                    || (!markers.contains(file + ".done")
-                        && Segments.isSegment(file)
-                        && Segments.timelineOf(file) == end.timeline()
-                        && segments.end(file) <= end.lsn()))
+        .filter(file ->
+            markers.contains(file + ".ready")
+                || (!markers.contains(file + ".done")
+                    && Segments.isSegment(file)
+                    && Segments.timelineOf(file) == end.timeline()
+                    && segments.end(file) <= end.lsn()))
         .toList();
   }
 
@@ -47,13 +46,12 @@ public final class WalRules {
             && history.containsTimeline(Segments.timelineOf(lastArchived));
     return received.stream()
         .filter(file -> !ours || file.compareTo(lastArchived) > 0)
-        .filter(
-            file ->
-                Segments.isHistory(file)
-                    ? history.containsTimeline(Segments.timelineOf(file))
-                    : Segments.isSegment(file)
-                        && history.contains(
-                            new Position(Segments.timelineOf(file), segments.end(file))))
+        .filter(file ->
+            Segments.isHistory(file)
+                ? history.containsTimeline(Segments.timelineOf(file))
+                : Segments.isSegment(file)
+                    && history.contains(
+                        new Position(Segments.timelineOf(file), segments.end(file))))
         .toList();
   }
 
@@ -145,13 +143,12 @@ public final class WalRules {
   public static String expand(String command, String path) {
     return Pattern.compile("%[pf%]")
         .matcher(command)
-        .replaceAll(
-            found ->
-                Matcher.quoteReplacement(
-                    switch (found.group()) {
-                      case "%p" -> path;
-                      case "%f" -> Text.afterLast(path, "/");
-                      default -> "%";
-                    }));
+        .replaceAll(found ->
+            Matcher.quoteReplacement(
+                switch (found.group()) {
+                  case "%p" -> path;
+                  case "%f" -> Text.afterLast(path, "/");
+                  default -> "%";
+                }));
   }
 }

@@ -175,19 +175,16 @@ public final class Status {
     List<String> overrides = configuration.overrides();
     boolean syncOverridden = overrides.contains("synchronous_standby_names");
     if (!overrides.isEmpty()) {
-      beside(
-          () -> {
-            // The override is the only evidence of the lapse, and the server may give no answer.
-            if (syncOverridden && isMaster()) {
-              pg.set(Marker.UNPROTECTED);
-            }
-            configuration.removeOverrides();
-            pg.out()
-                .repaired(
-                    "restored "
-                        + String.join(", ", overrides)
-                        + ", which ALTER SYSTEM had changed");
-          });
+      beside(() -> {
+        // The override is the only evidence of the lapse, and the server may give no answer.
+        if (syncOverridden && isMaster()) {
+          pg.set(Marker.UNPROTECTED);
+        }
+        configuration.removeOverrides();
+        pg.out()
+            .repaired(
+                "restored " + String.join(", ", overrides) + ", which ALTER SYSTEM had changed");
+      });
       server.reload();
       monitor.reset();
     }
@@ -385,10 +382,8 @@ public final class Status {
         .within(5)
         .confirms(
             data.control().limits().entrySet().stream()
-                .map(
-                    limit ->
-                        "current_setting('%s')::int < %d"
-                            .formatted(limit.getKey(), limit.getValue()))
+                .map(limit ->
+                    "current_setting('%s')::int < %d".formatted(limit.getKey(), limit.getValue()))
                 .collect(Collectors.joining(" OR ", "SELECT ", "")));
   }
 

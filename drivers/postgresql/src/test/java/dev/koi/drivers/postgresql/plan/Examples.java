@@ -25,11 +25,10 @@ final class Examples {
   /** Segment names from words such as {@code 2:5}, for timeline 2 and the fifth segment. */
   static List<String> files(String words) {
     return Text.words(words).stream()
-        .map(
-            word ->
-                SEGMENTS.name(
-                    Long.parseLong(Text.before(word, ":")),
-                    Long.parseLong(Text.after(word, ":")) * SEGMENTS.size()))
+        .map(word ->
+            SEGMENTS.name(
+                Long.parseLong(Text.before(word, ":")),
+                Long.parseLong(Text.after(word, ":")) * SEGMENTS.size()))
         .toList();
   }
 

@@ -17,11 +17,10 @@ class RestorePeriodsTest {
   /** From words such as {@code 2:5}, for timeline 2 and the fifth segment. */
   private static List<String> segments(String words) {
     return Text.words(words).stream()
-        .map(
-            word ->
-                SEGMENTS.name(
-                    Long.parseLong(Text.before(word, ":")),
-                    Long.parseLong(Text.after(word, ":")) * SEGMENTS.size()))
+        .map(word ->
+            SEGMENTS.name(
+                Long.parseLong(Text.before(word, ":")),
+                Long.parseLong(Text.after(word, ":")) * SEGMENTS.size()))
         .toList();
   }
 
