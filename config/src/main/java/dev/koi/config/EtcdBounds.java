@@ -43,7 +43,7 @@ final class EtcdBounds {
     lines.add(
         "etcd's leader and koi's are lost together: a failover takes up to %s longer"
             .formatted(Durations.text(election.plus(etcd.electionTimeout()))));
-    return lines;
+    return List.copyOf(lines);
   }
 
   private static boolean isDemoted(Timing lease, Duration election) {

@@ -63,7 +63,7 @@ final class LongPauses {
                   + " to outlast %s, set a longer watchdog.timeout")
               .formatted(Durations.text(device.kind().timeout()), soft));
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   private static boolean isPatient(Timing lease) {

@@ -59,7 +59,7 @@ public final class ShortLeases {
                   + " leaves the group without a master for that long; set time.profile instant")
               .formatted(Durations.text(election), wait));
     }
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Why a service of this type does not fit the lease of its group; null if it does. */

@@ -24,6 +24,7 @@ import dev.koi.core.service.VipAddress;
 import dev.koi.core.service.VipRoute;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -528,7 +529,7 @@ final class ServiceConfParser {
           key,
           "at most " + MAX_SECTION_ENTRIES + " entries and " + MAX_SECTION_CHARS + " characters");
     }
-    return values;
+    return Collections.unmodifiableMap(values);
   }
 
   private void error(Position at, String text) {

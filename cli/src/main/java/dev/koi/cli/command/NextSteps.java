@@ -32,7 +32,7 @@ final class NextSteps {
     lines.add("next: " + koi + " config check -f " + files.getFirst());
     files.forEach(file -> lines.add("      " + world.typed("koinode") + " -f " + file));
     lines.add("      " + koi + " status -f " + files.getFirst());
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Two tokens, since it takes three voters to survive the loss of one; a pair needs one token. */

@@ -28,6 +28,7 @@ import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -123,7 +124,7 @@ final class ReplicaCopy implements Callable<Integer>, Documented {
     if (folder != null) {
       variables.put("KOI_COPY_FOLDER", folder.toAbsolutePath().normalize().toString());
     }
-    return variables;
+    return Collections.unmodifiableMap(variables);
   }
 
   private int onNode(Map<String, String> variables) throws TemplateException, IOException {

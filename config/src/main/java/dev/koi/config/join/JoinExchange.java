@@ -92,7 +92,7 @@ public final class JoinExchange {
                 .put(sealed, i * PART_BYTES, length)
                 .array());
       }
-      return datagrams;
+      return List.copyOf(datagrams);
     }
   }
 

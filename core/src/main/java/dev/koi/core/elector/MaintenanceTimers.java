@@ -59,7 +59,7 @@ public final class MaintenanceTimers {
       Change off = new Change.NodeMaintained(node, false, ClusterSpec.NO_END);
       expired.add(new Expiry(off, new NodeReason.MaintenanceExpired(node)));
     }
-    return expired;
+    return List.copyOf(expired);
   }
 
   private static <K> List<K> over(Map<K, Timer> timers, SortedMap<K, Long> ends, Situation at) {
@@ -80,7 +80,7 @@ public final class MaintenanceTimers {
         }
       }
     }
-    return over;
+    return List.copyOf(over);
   }
 
   private static Timer timer(long until, Situation at) {

@@ -3,7 +3,6 @@ package dev.koi.core.elector;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.RankingCheck;
-import dev.koi.core.message.RankingCheck.Result;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.ServiceName;
@@ -32,13 +31,14 @@ public record RankingResults(
       if (check == null) {
         continue;
       }
-      if (check.result() == Result.FAILING) {
-        failing.add(service.name());
-        interval = check.interval().compareTo(interval) > 0 ? check.interval() : interval;
-      } else if (check.result() == Result.PENDING) {
-        pending.add(service.name());
-      } else if (check.result() == Result.SUSPECT) {
-        suspect++;
+      switch (check.result()) {
+        case FAILING -> {
+          failing.add(service.name());
+          interval = check.interval().compareTo(interval) > 0 ? check.interval() : interval;
+        }
+        case PENDING -> pending.add(service.name());
+        case SUSPECT -> suspect++;
+        default -> {}
       }
     }
     return new RankingResults(failing, pending, suspect, interval);

@@ -191,7 +191,7 @@ public final class PairMonitor {
       out.add(continueAlone(PeerLoss.LEFT, probe.discarded()));
     }
     out.add(send(facts, from, true, probe.nonce()));
-    return out;
+    return List.copyOf(out);
   }
 
   /** A peer that is ignored over a working network would fence this node in turn. */

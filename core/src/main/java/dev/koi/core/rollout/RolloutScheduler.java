@@ -77,7 +77,7 @@ public final class RolloutScheduler {
         .filter(RolloutAction.Hold.class::isInstance)
         .limit(1)
         .forEach(actions::add);
-    return actions;
+    return List.copyOf(actions);
   }
 
   /** As of the latest decision. */

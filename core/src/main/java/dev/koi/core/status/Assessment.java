@@ -418,7 +418,7 @@ public record Assessment(Level level, List<Cause> causes, List<Cause> notices) {
     if (agreed.level() >= FeatureLevel.SLOW_FAILOVER) {
       Risk.SlowFailover.of(replicas.successors(agreed.spec().drained())).ifPresent(risks::add);
     }
-    return risks;
+    return List.copyOf(risks);
   }
 
   /** One stall of all machines is over by the time that it is reported. */

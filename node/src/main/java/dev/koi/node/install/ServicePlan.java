@@ -98,7 +98,7 @@ record ServicePlan(
                 .formatted(place(), name, copy));
       }
     }
-    return notes;
+    return List.copyOf(notes);
   }
 
   private static Set<String> differingKeys(Map<String, String> one, Map<String, String> other) {

@@ -234,7 +234,7 @@ public final class PollResponder {
         ids.add(id);
       }
     }
-    return ids;
+    return List.copyOf(ids);
   }
 
   @SuppressWarnings("ReferenceEquality") // the state is replaced when it changes

@@ -63,7 +63,7 @@ public final class StatePublisher {
       messages.add(first(from + done, rest, ANNOUNCEMENT_BYTES, state, _ -> false));
       done += messages.getLast().changes().size();
     }
-    return messages;
+    return List.copyOf(messages);
   }
 
   /**

@@ -125,7 +125,7 @@ public final class PrepareRequests {
         standbys.add(peer.id());
       }
     }
-    return standbys;
+    return List.copyOf(standbys);
   }
 
   private boolean hasScript(GroupName group, NodeId node) {

@@ -62,6 +62,7 @@ import dev.koi.node.port.Scripts;
 import dev.koi.node.state.Before;
 import dev.koi.node.state.Memory;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -248,7 +249,7 @@ final class GroupWorker implements WorkerState {
         if (!spec.options().dependencies().isEmpty()) {
           variables.putAll(dependencyVariables.getOrDefault(service, Map.of()));
         }
-        return variables;
+        return Collections.unmodifiableMap(variables);
       }
     }
     return Map.of();

@@ -103,7 +103,7 @@ final class RenewalScheduler {
         due.add(worker);
       }
     }
-    return due;
+    return List.copyOf(due);
   }
 
   /**

@@ -313,6 +313,6 @@ final class ReplicaWorker {
                   + " counts the acknowledgements of this distant node too, so a failover needs it",
               "make the service asynchronous, or leave this node out of the group's `runners`"));
     }
-    return all;
+    return List.copyOf(all);
   }
 }

@@ -34,7 +34,7 @@ final class RankingProblems {
             problem(cluster, group, cluster.nameOf(holder.node()), move, now).inGroup(group));
       }
     }
-    return problems;
+    return List.copyOf(problems);
   }
 
   private static Problem problem(

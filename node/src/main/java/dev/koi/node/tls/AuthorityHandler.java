@@ -372,6 +372,6 @@ public final class AuthorityHandler implements RequestHandler {
               "A new certificate authority waits until the clients trust it",
               "give them what `koi tls authority` prints, then run `koi tls replace --finish`"));
     }
-    return findings;
+    return List.copyOf(findings);
   }
 }

@@ -21,24 +21,26 @@ final class FieldListing {
   private final List<String> lines = new ArrayList<>();
 
   void add(String path, @Nullable Object value) throws ReflectiveOperationException {
-    if (value instanceof Record record) {
-      addRecord(path, record);
-    } else if (value instanceof Map<?, ?> map) {
-      add(path + ".size", map.size());
-      for (Map.Entry<?, ?> entry : map.entrySet()) {
-        add(path + "[" + unwrap(entry.getKey()) + "]", entry.getValue());
+    switch (value) {
+      case Record record -> addRecord(path, record);
+      case Map<?, ?> map -> {
+        add(path + ".size", map.size());
+        for (Map.Entry<?, ?> entry : map.entrySet()) {
+          add(path + "[" + unwrap(entry.getKey()) + "]", entry.getValue());
+        }
       }
-    } else if (value instanceof Collection<?> items) {
-      add(path + ".size", items.size());
-      int index = 0;
-      for (Object item : items) {
-        add(path + "[" + index++ + "]", item);
+      case Collection<?> items -> {
+        add(path + ".size", items.size());
+        int index = 0;
+        for (Object item : items) {
+          add(path + "[" + index++ + "]", item);
+        }
       }
-    } else if (value instanceof String text) {
-      String escaped = text.replace("\\", "\\\\").replace("\n", "\\n").replace("\t", "\\t");
-      lines.add(path + " = \"" + escaped + "\"");
-    } else {
-      lines.add(path + " = " + value);
+      case String text -> {
+        String escaped = text.replace("\\", "\\\\").replace("\n", "\\n").replace("\t", "\\t");
+        lines.add(path + " = \"" + escaped + "\"");
+      }
+      case null, default -> lines.add(path + " = " + value);
     }
   }
 

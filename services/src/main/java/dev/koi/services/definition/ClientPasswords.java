@@ -63,7 +63,7 @@ public record ClientPasswords(DefinitionCipher cipher) {
         files.add(FileEntries.entry(file, ServiceFile.text(password + "\n", true)));
       }
     }
-    return files;
+    return List.copyOf(files);
   }
 
   private static String text(Entry entry) {

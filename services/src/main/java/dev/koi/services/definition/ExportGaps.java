@@ -95,7 +95,7 @@ public final class ExportGaps {
     } else if (Entries.find(service.keys(), "stanza") != null) {
       paths.add("/etc/" + REPOSITORY_CONF);
     }
-    return paths;
+    return List.copyOf(paths);
   }
 
   private static boolean isInFolderOf(ServiceDefinition service, String path) {

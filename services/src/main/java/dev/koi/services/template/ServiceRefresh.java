@@ -46,7 +46,7 @@ public final class ServiceRefresh {
     } finally {
       DurableFiles.deleteTree(staging);
     }
-    return changes;
+    return List.copyOf(changes);
   }
 
   /** Helper files come last in a template, and must be there before the scripts that use them. */

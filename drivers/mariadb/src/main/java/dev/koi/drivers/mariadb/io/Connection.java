@@ -355,7 +355,7 @@ public final class Connection implements AutoCloseable {
       }
       rows.add(new Row(values));
     }
-    return rows;
+    return List.copyOf(rows);
   }
 
   private static boolean isEnd(ByteBuffer packet) {

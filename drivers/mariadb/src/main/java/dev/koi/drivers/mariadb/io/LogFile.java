@@ -75,7 +75,7 @@ public final class LogFile {
         }
         events.add(event);
       }
-      return events;
+      return List.copyOf(events);
     } catch (NoSuchFileException _) {
       return List.of();
     } catch (IOException e) {

@@ -120,7 +120,7 @@ public final class Restore {
     }
     List<Path> folders = new ArrayList<>(List.of(staging.path(), staging.path().resolve("pg_wal")));
     folders.addAll(Disk.list(staging.path().resolve("pg_tblspc")));
-    return folders;
+    return List.copyOf(folders);
   }
 
   /** The replay may have dropped a tablespace. */

@@ -49,7 +49,7 @@ public final class RepositoryRules {
     if (found.all().containsValue(new RepositoryFacts.Missing())) {
       commands.add("stanza-create");
     }
-    return commands;
+    return List.copyOf(commands);
   }
 
   /**
