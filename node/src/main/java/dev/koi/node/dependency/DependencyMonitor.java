@@ -155,12 +155,13 @@ public final class DependencyMonitor implements Component {
       return answer;
     }
     Map<String, String> known = new HashMap<>();
-    members
-        .addresses(ServicePlace.parse(server).group(), now)
-        .forEach(
-            (node, all) -> all.stream().limit(1).forEach(each -> known.put(node.text(), each)));
+    var addresses = members.addresses(ServicePlace.parse(server).group(), now);
+    addresses.forEach(
+        (node, all) -> all.stream().limit(1).forEach(each -> known.put(node.text(), each)));
     List<String> nodes =
-        answer.nodes().stream().map(each -> known.getOrDefault(each, each)).toList();
+        DependencyWatch.ownFirst(
+            answer.nodes().stream().map(each -> known.getOrDefault(each, each)).toList(),
+            List.copyOf(addresses.keySet()).indexOf(cluster.self().settings().name()));
     return new UsableAnswer(
         answer.unusable(), answer.cause(), answer.epochs(), nodes, answer.authority());
   }

@@ -12,6 +12,8 @@ import dev.koi.core.time.Moment;
 import dev.koi.wire.api.UsableAnswer;
 import dev.koi.wire.api.UsableQuestion;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -97,6 +99,17 @@ final class DependencyWatch {
     authorityFile = issued && answer.authority() != null ? file : null;
     url = ConnectionString.of(login, answer.nodes(), authorityFile);
     return null;
+  }
+
+  /**
+   * Begins a list of hosts with this node, because a client waits for each host that is down.
+   *
+   * @param own this node's index in the list; negative if it has none
+   */
+  static List<String> ownFirst(List<String> hosts, int own) {
+    List<String> rotated = new ArrayList<>(hosts);
+    Collections.rotate(rotated, -Math.max(0, own));
+    return rotated;
   }
 
   private DependencyObstacle obstacle(Cause cause) {

@@ -89,4 +89,11 @@ class DependencyWatchTest {
     assertThat(cause()).isEqualTo(Cause.AUTHORITY_FILE);
     assertThat(watch.variables()).doesNotContainKey("DATABASE_URL");
   }
+
+  @Test
+  void aListOfHostsBeginsWithThisNode() {
+    List<String> hosts = List.of("a", "b", "c");
+    assertThat(DependencyWatch.ownFirst(hosts, 1)).containsExactly("b", "c", "a");
+    assertThat(DependencyWatch.ownFirst(hosts, -1)).isEqualTo(hosts);
+  }
 }
