@@ -38,7 +38,7 @@ public record RankingResults(
         }
         case PENDING -> pending.add(service.name());
         case SUSPECT -> suspect++;
-        default -> {}
+        case PASSING -> {}
       }
     }
     return new RankingResults(failing, pending, suspect, interval);

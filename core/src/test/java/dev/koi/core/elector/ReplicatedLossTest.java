@@ -107,17 +107,20 @@ class ReplicatedLossTest {
     return causes.isEmpty() ? "none" : String.join("; ", causes);
   }
 
+  @SuppressWarnings("IfChainToSwitch") // a switch would have to name all the other causes
   private static String aboutZones(Cause cause) {
-    return switch (cause) {
-      case Cause.ZoneNotSet c -> "ZoneNotSet " + c.nodes();
-      case Cause.QuorumNeedsZone c ->
-          "QuorumNeedsZone %s %s of %d".formatted(c.zone(), c.voters(), c.known());
-      case Cause.NoStandbyOutside c -> "NoStandbyOutside " + c.zone() + " " + c.standbys();
-      case Cause.MembersOutsideUnfit c -> "MembersOutsideUnfit " + c.zone() + " " + c.members();
-      case Cause.WritesInOneZone c -> "WritesInOneZone " + c.zone() + " " + c.replicas();
-      case Cause.ZonesInactive _ -> "ZonesInactive";
-      default -> null;
-    };
+    if (cause instanceof Cause.ZoneNotSet c) {
+      return "ZoneNotSet " + c.nodes();
+    } else if (cause instanceof Cause.QuorumNeedsZone c) {
+      return "QuorumNeedsZone %s %s of %d".formatted(c.zone(), c.voters(), c.known());
+    } else if (cause instanceof Cause.NoStandbyOutside c) {
+      return "NoStandbyOutside " + c.zone() + " " + c.standbys();
+    } else if (cause instanceof Cause.MembersOutsideUnfit c) {
+      return "MembersOutsideUnfit " + c.zone() + " " + c.members();
+    } else if (cause instanceof Cause.WritesInOneZone c) {
+      return "WritesInOneZone " + c.zone() + " " + c.replicas();
+    }
+    return cause instanceof Cause.ZonesInactive ? "ZonesInactive" : null;
   }
 
   private static Situation play(String nodes, String before) {
