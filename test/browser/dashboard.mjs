@@ -60,6 +60,9 @@ async function failover() {
   await page.locator('[data-group="default"] .service').first().waitFor();
   await page.locator("#events li", { hasText: "master after" }).first().waitFor();
   assert.doesNotMatch(await page.locator("#events").textContent(), /epoch \d/);
+  for (const event of await page.locator("#events li > span").allTextContents()) {
+    assert.doesNotMatch(event, /^(\S+) \1:/, "an event names its node once");
+  }
   await inspect("failover-light");
   await page.emulateMedia({ colorScheme: "dark" });
   await inspect("failover-dark");

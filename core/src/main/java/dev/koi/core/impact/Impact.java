@@ -48,7 +48,11 @@ public record Impact(
       case ENDANGERS -> who + " would endanger " + text;
       case INTERRUPTS -> who + " would interrupt " + text;
       case UNANSWERED -> who + " cannot say what it would lose: " + text;
-      case UNKNOWN -> "koi does not know what data " + who + " would lose";
+      case UNKNOWN -> unknownLoss(who);
     };
+  }
+
+  public static String unknownLoss(String who) {
+    return "koi does not know what data " + who + " would lose";
   }
 }

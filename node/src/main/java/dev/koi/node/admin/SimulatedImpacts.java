@@ -8,10 +8,14 @@ import dev.koi.core.impact.ImpactScope;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.status.Groups;
+import dev.koi.node.status.GroupNames;
 import dev.koi.wire.api.ExplainRequest;
 import dev.koi.wire.api.LossView;
 import dev.koi.wire.api.SimulationView;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -64,8 +68,19 @@ final class SimulatedImpacts {
     return worst;
   }
 
+  /** What is unknown about a node takes one sentence. */
   static List<String> sentences(List<Impact> impacts) {
-    List<String> all = impacts.stream().map(each -> each.words() + ".").toList();
+    List<String> all = new ArrayList<>();
+    Map<NodeName, List<String>> unknown = new TreeMap<>();
+    for (Impact each : impacts) {
+      if (each.kind() == Impact.Kind.UNKNOWN) {
+        unknown.computeIfAbsent(each.node(), _ -> new ArrayList<>()).add(each.subject());
+      } else {
+        all.add(each.words() + ".");
+      }
+    }
+    unknown.forEach(
+        (node, names) -> all.add(Impact.unknownLoss(GroupNames.list(names) + " on " + node) + "."));
     return all.size() <= MAX_SENTENCES
         ? all
         : Stream.concat(

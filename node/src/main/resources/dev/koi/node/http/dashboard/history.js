@@ -94,7 +94,7 @@ export function showEvents(events) {
     id,
     at: clock(new Date(time)),
     node,
-    why: withoutEpochs(why, epochs),
+    why: withoutEpochs(why.startsWith(`${node}: `) ? why.slice(node.length + 2) : why, epochs),
   }));
   syncChildren(byId("events"), items, (event) =>
     element(
