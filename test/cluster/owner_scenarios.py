@@ -103,6 +103,8 @@ class OwnerScenarios:
         self.declare(DATABASE_NAME="shop")
         self.assertIn("koi did not create it", a.run("./validate", code=1))
         a.run("./validate", KOI_CHANGED="LISTEN")
+        begin = {"KOI_CHANGED": "AWAIT_RESTORE", "AWAIT_RESTORE": "false"}
+        self.assertIn("secrets/owner", a.run("./validate", code=1, **begin))
         self.check_anew("KOI_PROBLEM [DATABASE_OWNER_FOREIGN]")
         self.write_password(FIRST, "owner")
         said = a.run("./validate", code=1)

@@ -211,8 +211,8 @@ final class DependencyRules {
         obstacle.cause() == Cause.AWAITS_RESTORE
             ? ProblemKind.SERVICE_AWAITS_RESTORE.of(
                 text,
-                "run `koi replica restore --to latest`, or `koi database begin` to use the database"
-                    + " as it is")
+                "if the database has backups, run `koi replica restore --to latest`; to use it as"
+                    + " it is, run `koi database begin`")
             : ProblemKind.SERVICE_WAITING.of(
                 text,
                 "it starts by itself; `koi why " + obstacle.place().group() + "` has the cause");

@@ -101,6 +101,7 @@ public final class DatabaseOwner {
         call.changes(
             DeclaredDatabase.NAME,
             DeclaredDatabase.OWNER,
+            DeclaredDatabase.AWAIT_RESTORE,
             DeclaredDatabase.GIVEN_PASSWORD,
             DeclaredDatabase.GENERATED_PASSWORD);
     if (!changes || call.catchesUp() || declared.mustAwaitRestore()) {

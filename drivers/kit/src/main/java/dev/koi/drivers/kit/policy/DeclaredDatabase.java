@@ -11,8 +11,7 @@ public record DeclaredDatabase(Invocation call) {
   public static final String OWNER = "DATABASE_OWNER";
   public static final String GIVEN_PASSWORD = "secrets/owner";
   public static final String GENERATED_PASSWORD = "secrets/owner-generated";
-
-  private static final String AWAIT_RESTORE = "AWAIT_RESTORE";
+  public static final String AWAIT_RESTORE = "AWAIT_RESTORE";
 
   public boolean isDeclared() {
     return call.has(NAME);
@@ -54,9 +53,10 @@ public record DeclaredDatabase(Invocation call) {
     return Finding.notice(
         "DATABASE_AWAITS_RESTORE",
         "The database waits for a restore: " + reason,
-        "run `koi replica restore --to latest`"
+        (mustAwaitRestore() ? "if it has backups, " : "")
+            + "run `koi replica restore --to latest`"
             + (isDeclared() || mustAwaitRestore()
-                ? ", or `koi database begin` to use it as it is"
+                ? "; to use it as it is, run `koi database begin`"
                 : ", or give it a repository of its own"));
   }
 

@@ -37,7 +37,9 @@ public record OwnerRules(DeclaredDatabase declared, OwnerFacts facts, boolean is
 
   public List<Step> steps() {
     List<Step> steps = new ArrayList<>();
-    if (lacksPassword()) {
+    // Rights are granted only with a new database, and only to the account that has the password.
+    if (lacksPassword()
+        || (facts.user() == User.FOREIGN && facts.password() == Password.DIFFERENT)) {
       return steps;
     }
     if (facts.user() == User.MISSING) {

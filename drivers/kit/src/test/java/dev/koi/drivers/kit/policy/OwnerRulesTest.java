@@ -49,6 +49,12 @@ class OwnerRulesTest {
   }
 
   @Test
+  void aWrongPasswordOfAForeignUserCreatesNoDatabase() {
+    OwnerFacts facts = new OwnerFacts(User.FOREIGN, Password.DIFFERENT, false, false, false);
+    assertThat(new OwnerRules(SHOP, facts, true).steps()).isEmpty();
+  }
+
+  @Test
   void aDatabaseThatIsGoneIsNotCreatedAgain() {
     OwnerFacts facts = new OwnerFacts(User.OF_KOI, Password.SAME, false, true, false);
     OwnerRules rules = new OwnerRules(SHOP, facts, false);
