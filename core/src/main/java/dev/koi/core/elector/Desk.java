@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  *     elsewhere
  * @param idle whether it was recalled because the holder did not begin to promote
  * @param graceFrom when this leader gave the holder a moment to renew (SAFETY S6); null if it has since
+ * @param ordered whether an order has left the group with this holder
  */
 public record Desk(
     Epoch epoch,
@@ -28,14 +29,15 @@ public record Desk(
     boolean confirmed,
     @Nullable Moment allowed,
     boolean idle,
-    @Nullable Moment graceFrom) {
+    @Nullable Moment graceFrom,
+    boolean ordered) {
 
   static Desk granted(Epoch epoch, NodeId holder, Moment now) {
-    return new Desk(epoch, holder, now, true, null, false, null, false, null);
+    return new Desk(epoch, holder, now, true, null, false, null, false, null, false);
   }
 
   static Desk inherited(Epoch epoch, NodeId holder, Moment now) {
-    return new Desk(epoch, holder, now, false, null, false, null, false, null);
+    return new Desk(epoch, holder, now, false, null, false, null, false, null, false);
   }
 
   /** Nobody ever asked to keep what this leader granted: nothing can have begun. */
@@ -49,19 +51,23 @@ public record Desk(
   }
 
   Desk heardRenew(Moment now) {
-    return new Desk(epoch, holder, applied, own, now, confirmed, allowed, idle, null);
+    return new Desk(epoch, holder, applied, own, now, confirmed, allowed, idle, null, ordered);
   }
 
   Desk heardQuorum(boolean contested, Moment now) {
     Moment since = contested ? null : allowed == null ? now : allowed;
-    return new Desk(epoch, holder, applied, own, renewed, true, since, idle, graceFrom);
+    return new Desk(epoch, holder, applied, own, renewed, true, since, idle, graceFrom, ordered);
   }
 
   Desk recalledIdle() {
-    return new Desk(epoch, holder, applied, own, renewed, confirmed, allowed, true, graceFrom);
+    return new Desk(epoch, holder, applied, own, renewed, confirmed, allowed, true, graceFrom, ordered);
   }
 
   Desk withGrace(Moment now) {
-    return new Desk(epoch, holder, applied, own, renewed, confirmed, allowed, idle, now);
+    return new Desk(epoch, holder, applied, own, renewed, confirmed, allowed, idle, now, ordered);
+  }
+
+  Desk afterOrder() {
+    return new Desk(epoch, holder, applied, own, renewed, confirmed, allowed, idle, graceFrom, true);
   }
 }

@@ -557,7 +557,8 @@ public final class Elector {
     }
     // At a cold start it is granted before its database, which goes wherever the data is.
     GroupReport report = holder.group(name);
-    if (report != null && report.holdsApart() && report.replica() == null && report.awaitsFirstStart()) {
+    boolean shares = report != null && report.holdsApart() && report.replica() == null;
+    if (report != null && shares && report.awaitsFirstStart() && !desk.ordered()) {
       again = true;
       if (placement.isBetterApart(name, holder) && !isContested(name, holder.id())) {
         relocate(name, group, holder.id(), new Relocation.Apart());

@@ -101,13 +101,16 @@ public record Leadership(
         boolean waived = known != null && known.stage() == Preparation.Stage.WAIVED;
         yield waived ? this : withPreparation(s.group(), null);
       }
+      case Change.Steered s -> {
+        Desk desk = desks.get(s.group());
+        yield desk == null ? this : with(s.group(), desk.afterOrder());
+      }
       case Change.Drained d when d.on() -> withoutFailedMovesFrom(d.node());
       case Change.Lapsed l -> {
         Desk over = desks.get(l.group());
         yield closed(l.group(), over != null && over.isUntaken(), now);
       }
-      case Change.Unconfirmed _, Change.Fencing _, Change.Recalled _, Change.Steered _, Change.Armed _ ->
-          this;
+      case Change.Unconfirmed _, Change.Fencing _, Change.Recalled _, Change.Armed _ -> this;
       case Change.LostOwnersCleared _, Change.ReplicasChanged _ -> this;
       case Change.Maintained _, Change.Spared _, Change.Wished _, Change.OfSpec _ -> this;
     };
