@@ -32,7 +32,7 @@ while :; do echo "$node $run" >>/log/writes; usleep 20000; done
 
 NOTES = r"""#!/bin/sh
 printf 'Content-Type: text/plain\r\n\r\n'
-PGPASSWORD=$(cat /run/secrets/database) psql "$DATABASE_URL" -Atc 'SELECT note FROM notes' 2>&1
+psql "$DATABASE_URL" -Atc 'SELECT note FROM notes' 2>&1
 """
 
 # shop:1 and shop:2 work, shop:3 exits, shop:4 never passes its health check, and plain:1 has none.

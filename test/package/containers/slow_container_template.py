@@ -2,6 +2,7 @@
 
 import json
 import time
+from urllib.parse import urlsplit
 
 from engine_case import EngineCase
 
@@ -35,7 +36,18 @@ class PageTest(EngineCase):
         self.assertIn("Nothing to do", self.a.run("koi apply example.conf"))
         page.until("## Go back")
         self.assert_serves(2)
+        self.assert_gets_a_new_password_in_secret()
         self.survive_broken_images_and_faults()
+
+    def assert_gets_a_new_password_in_secret(self):
+        self.a.run("koi database rotate-password --yes")
+        self.site.await_ok()
+        self.assert_serves(2)
+        master = self.machines[self.site.await_writer()]
+        url = master.run("podman exec koi-web.shop sh -c 'echo $DATABASE_URL'")
+        self.assertIn("sslmode=verify-full", url)
+        public = master.run("ps axww; koi status --json; journalctl -o cat")
+        self.assertNotIn(urlsplit(url).password, public)
 
     def survive_broken_images_and_faults(self):
         working = self.a.run("cat cluster.conf")

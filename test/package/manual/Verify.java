@@ -11,7 +11,7 @@ public final class Verify {
 
   public static void main(String[] urls) throws SQLException {
     for (String url : urls) {
-      try (Connection connection = DriverManager.getConnection(url, "app", "change-me");
+      try (Connection connection = DriverManager.getConnection(url);
           ResultSet row = connection.createStatement().executeQuery("SELECT note FROM notes")) {
         row.next();
         System.out.println(row.getString(1));

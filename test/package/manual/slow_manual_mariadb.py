@@ -1,9 +1,12 @@
 """The pages on MariaDB, on Debian 13 machines with the .deb."""
 
+from pathlib import Path
+
 import slow_manual
 
 from harness import debian
-from harness.debian import eventually
+from harness.debian import eventually, run
+from harness.jdbc import java_command, missing_for_jdbc
 
 ALONE = True
 
@@ -59,6 +62,34 @@ class MariadbTest(slow_manual.ManualCase):
         eventually(lambda: "was replaced" in " ".join(a.attempt("koi status").stdout.split()), "koi says so")
         a.run("koi restart mariadb")
         self.assertNotIn("replaced", a.run("koi status --wait 5m"))
+
+    def test_connector_j_uses_the_printed_string_after_a_new_password_and_a_failover(self):
+        if missing := missing_for_jdbc():
+            self.skipTest(missing)
+        a, _, _ = self.new_machines("abc")
+        self.network.connect("client", "lan", "192.0.2.100/24")
+        self.page("start/mariadb.md").until("## 3.")
+        definition = (
+            "defaults 2\nservice mariadb { template mariadb  database shop }\n"
+            "service vip { template vip  address 192.0.2.10/24 }"
+        )
+        a.run(f"echo '{definition}' >cluster.conf && koi status --wait 90s && koi apply cluster.conf")
+        a.run("koi status --wait 5m && koi move default b && koi tls authority >koi-ca.crt")
+        self.machines["b"].run("mariadb shop -e \"CREATE TABLE notes AS SELECT 'still here' AS note\"")
+
+        def read():
+            url = a.run("koi database url").strip()
+            self.assertIn("serverSslCert=koi-ca.crt", url)
+            java = java_command(
+                Path(__file__).with_name("Verify.java"), url.replace("koi-ca", f"{a.home}/koi-ca")
+            )
+            return run("ip", "netns", "exec", self.network.machine("client"), *java)
+
+        self.assertEqual("still here\n", read())
+        a.run("koi database rotate-password --yes && koi status --wait 5m")
+        self.power_off("b")
+        eventually(lambda: self.where("ip address | grep 192.0.2.10/") == ["a"], "a has the address")
+        self.assertEqual("still here\n", read())
 
     def test_unit_is_kept_from_another_data_directory(self):
         (a,) = self.new_machines("a")

@@ -27,7 +27,10 @@ class ProductionTest(PostgresqlCase):
         for server in self.servers():
             read = f"psql 'postgresql://app:change-me@{server}/{options}koi-ca.crt' -Atc 'TABLE notes'"
             self.assertEqual("still here\n", c.run(read))
-        urls = [f"jdbc:postgresql://{server}/{options}{c.home}/koi-ca.crt" for server in self.servers()]
+        urls = [
+            f"jdbc:postgresql://{server}/{options}{c.home}/koi-ca.crt&user=app&password=change-me"
+            for server in self.servers()
+        ]
         java = java_command(Path(__file__).with_name("Verify.java"), *urls)
         said = run("ip", "netns", "exec", self.network.machine("client"), *java)
         self.assertEqual(["still here"] * len(urls), said.splitlines())
