@@ -75,6 +75,15 @@ public final class Groups {
     return names;
   }
 
+  /**
+   * Whether a command may name the group. A database in {@code default} has no declaration, and
+   * daemons that have just started do not report it yet.
+   */
+  public static boolean isKnown(Agreed agreed, Heard heard, GroupName name) {
+    return inUse(agreed, heard).contains(name)
+        || (name.equals(GroupName.DEFAULT) && agreed.group(name).replicas() != null);
+  }
+
   private static boolean isReportedByRunner(Heard heard, GroupName name) {
     return heard.reporting(name).stream().anyMatch(peer -> peer.card().runner());
   }

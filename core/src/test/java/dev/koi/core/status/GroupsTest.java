@@ -67,6 +67,19 @@ class GroupsTest {
   }
 
   @Test
+  void aVacantDatabaseInDefaultIsKnownBeforeARunnerReportsIt() {
+    Agreed held = agreed(DB_DECLARED, granted(DEFAULT, "a"));
+    Change released =
+        new Change.Released(DEFAULT, new Epoch(1), Cast.run("a"), new Proof.Demoted(), 0);
+    assertThat(Groups.isKnown(held.replay(released), Heard.NOBODY, DEFAULT)).isFalse();
+    Change replicated =
+        new Change.Granted(DEFAULT, new Epoch(1), Specs.holder("a"), Specs.replicas(1, 1));
+    Agreed vacant = agreed(DB_DECLARED, replicated, released);
+    assertThat(Groups.inUse(vacant, Heard.NOBODY)).containsExactly(DB);
+    assertThat(Groups.isKnown(vacant, Heard.NOBODY, DEFAULT)).isTrue();
+  }
+
+  @Test
   void aPackageNeedsAMasterOnlyWhileItIsRunSomewhere() {
     Agreed run =
         agreed(declared(Specs.PACKAGE), new Change.GroupWished(DB, Cast.node("a"), Wish.NONE));

@@ -44,7 +44,7 @@ public final class GroupNames {
     if (name.equals(GroupName.DEFAULT) && cluster.agreed().spec().groups().isEmpty()) {
       return null;
     }
-    if (Groups.inUse(cluster.agreed(), cluster.heard()).contains(name)) {
+    if (Groups.isKnown(cluster.agreed(), cluster.heard(), name)) {
       return null;
     }
     if (cluster.heard().named(group).isPresent()) {
