@@ -172,9 +172,9 @@ public record Pooler(String host, int port, boolean managed, List<String> nodeAd
 
   public String adviceForLogin() {
     if (!nodeAddresses.isEmpty()) {
-      return "wait if the pooler on "
+      return "wait if "
           + host
-          + " is starting; otherwise open its port for all nodes";
+          + " is down or its pooler is starting; otherwise open its port for all nodes";
     }
     return managed
         ? "if its machine is up, run the template pgbouncer there and open its port for all"
