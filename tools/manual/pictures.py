@@ -1,4 +1,4 @@
-"""bin/docs --pictures: runs bin/demo once, and writes the README's recording and screenshot."""
+"""bin/docs --pictures: runs both demos, and writes the README's recording and screenshot."""
 
 import re
 import shutil
@@ -14,12 +14,11 @@ SCREENSHOT = ROOT / "docs/images/dashboard.png"
 
 COLUMNS, ROWS, LINE_HEIGHT, MARGIN, WIDTH = 108, 24, 18, 14, 880
 # A failover is too quick to read, so the replay has its own pace. The lines state the measured times.
-LINE_SECONDS, PAUSE_SECONDS = 0.07, 4.0
-CHAPTER = re.compile(r"Start |Kill |Move |\$ ")
+LINE_SECONDS, CHAPTER_SECONDS, END_SECONDS = 0.07, 1.5, 6.0
+CHAPTER = re.compile(r"Run |Insert |Start |Kill |\$ ")
 COLOURS = {
     CHAPTER: "#79c0ff",
-    re.compile(r"OK:|.*(answered by|failed over)"): "#7ee787",
-    re.compile(r".*(request lost|killed)$"): "#ff7b72",
+    re.compile(r"OK:|  (writes succeed|rows |write outage)"): "#7ee787",
 }
 
 
@@ -30,16 +29,16 @@ def animation(output: str) -> str:
     now, still = 0.0, 0
     for line in output.splitlines():
         colour = next((value for pattern, value in COLOURS.items() if pattern.match(line)), "#d0d7de")
-        if CHAPTER.match(line) and len(texts) > ROWS:
-            now += PAUSE_SECONDS
+        if CHAPTER.match(line) and texts:
+            now += CHAPTER_SECONDS
         for row in textwrap.wrap(line, COLUMNS, subsequent_indent=" " * 21) or [""]:
             baseline = (len(texts) + 1) * LINE_HEIGHT - 5
             texts.append(f'<text y="{baseline}" fill="{colour}">{escape(row)}</text>')
             times.append(now)
             now += LINE_SECONDS
-        if "two masters" in line:
+        if "write outage" in line:
             still = len(texts)
-    total = now + PAUSE_SECONDS
+    total = now + END_SECONDS
 
     def scrolled_to(rows: int) -> str:
         return f"transform:translateY({(ROWS - rows) * LINE_HEIGHT}px)"
@@ -50,7 +49,7 @@ def animation(output: str) -> str:
         [
             f'<svg xmlns="http://www.w3.org/2000/svg" width="{WIDTH}" height="{height + 2 * MARGIN}"'
             f' viewBox="0 0 {WIDTH} {height + 2 * MARGIN}" xml:space="preserve">',
-            "<title>The output of bin/demo</title>",
+            "<title>The output of bin/demo --postgres</title>",
             "<style>text{font:13px 'DejaVu Sans Mono',Menlo,Consolas,monospace;white-space:pre}",
             f"g{{{scrolled_to(still)};animation:play {total:.1f}s step-end infinite}}",
             "@media (prefers-reduced-motion){g{animation:none}}",
@@ -67,12 +66,13 @@ def main() -> None:
     if missing := [name for name in ("chromium", "npm") if not shutil.which(name)]:
         sys.exit(f"bin/docs: the pictures need {' and '.join(missing)}")
     subprocess.run([ROOT / "test/browser/install"], check=True)
+    story = subprocess.check_output([ROOT / "bin/demo", "--postgres"], text=True)
+    story = story[story.index("koi: ") : story.index("\nStopped;")]
+    RECORDING.write_text(animation(f"$ bin/demo --postgres\n{story}"), encoding="utf-8")
     output = subprocess.check_output([ROOT / "bin/demo", "--keep"], text=True)
-    story, _, hints = output.partition("\nIt goes on running.")
     (folder,) = re.findall(r"demo --stop (.+)", output)
     try:
-        RECORDING.write_text(animation("$ bin/demo\n" + story[story.index("koi: ") :]), encoding="utf-8")
-        url = re.findall(r"http://\S+#token=\S+", hints)[0]
+        url = re.findall(r"http://\S+#token=\S+", output)[0]
         subprocess.run(["node", ROOT / "test/browser/screenshot.mjs", url, SCREENSHOT], check=True)
     finally:
         subprocess.run([ROOT / "bin/demo", "--stop", folder], check=True)

@@ -14,6 +14,9 @@ import dev.koi.core.service.Dependency;
 import dev.koi.core.service.ServiceOptions;
 import dev.koi.core.service.ServicePlace;
 import dev.koi.services.ServiceConf;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
@@ -253,5 +256,13 @@ class DependencyLinksTest {
     String keys = "database \"a/b?é\"  owner \"x@y\"  secret secrets/owner { text \"p&w:%+ \" }";
     assertThat(url(SHOP.replace("database shop", keys), null, "plain", null))
         .isEqualTo("postgresql://x%40y:p%26w%3A%25%2B%20@192.0.2.10:5432/a%2Fb%3F%C3%A9");
+  }
+
+  @Test
+  void theFirstFileOfTheReadmeGivesItsApplicationALogin() throws IOException {
+    String file = Files.readString(Path.of("../README.md")).split("```\n", -1)[1];
+    Definition definition = applied(file, Definition.EMPTY);
+    assertThat(Entries.write(service(definition, "shop", "a").keys()))
+        .contains(password(definition));
   }
 }
