@@ -131,9 +131,14 @@ final class Endings {
   }
 
   private static ServiceRun promoted(Turn turn, ServiceRun service, End end) {
-    return end.succeeded()
-        ? service.with(new Phase.Promoted())
-        : DependencyRules.afterFailedStart(turn, service, end);
+    if (!end.succeeded()) {
+      return DependencyRules.afterFailedStart(turn, service, end);
+    }
+    ServiceRun promoted = service.with(new Phase.Promoted());
+    // Until a check has found the running unit in its slice, a short disturbance would end it.
+    return SuspensionRole.of(service.spec()) == SuspensionRole.DECLARED_UNIT
+        ? promoted.with(new ServiceRun.Health(service.health().answer(), turn.now))
+        : promoted;
   }
 
   /** {@code failed} only tells people: how it ends changes nothing. */

@@ -140,6 +140,16 @@ class SuspensionRulesTest {
   }
 
   @Test
+  void aUnitIsCheckedAtOnceAfterItsStart() {
+    stage.goal = new Goal.Master(EPOCH, true);
+    stage.step(new RunnerInput.Found(List.of(unit(true))));
+    end(stage.running("shop", Action.STATUS), 91);
+    end(stage.running("shop", Action.PROMOTE), 0);
+    end(stage.running("shop", Action.STATUS), 90, "KOI_FREEZABLE");
+    assertThat(SuspensionRules.scope(stage.state)).isEqualTo(Suspension.Scope.DECLARED_TREES);
+  }
+
+  @Test
   void aMountForbidsItDespiteTheKey() {
     ServiceSpec unit = unit(true, Leftover.named("/srv/shop"));
     promote(unit);
