@@ -170,6 +170,9 @@ final class ReplicaOrders implements OrderType {
       }
       causes.add(node + ": " + English.of(fitness, node.toString(), group.text()));
     }
+    if (causes.isEmpty() && hasNewRunner(at)) {
+      return null;
+    }
     return "no replica is ready"
         + (causes.isEmpty() ? "" : " (" + String.join("; ", causes) + ")")
         + "\n"
@@ -177,6 +180,12 @@ final class ReplicaOrders implements OrderType {
         + " demote"
         + GroupNames.option(group)
         + "` withdraws it";
+  }
+
+  /** A daemon that has just started, as after a forced cluster, has yet to report its replica. */
+  private static boolean hasNewRunner(Situation at) {
+    return at.heard().fresh(at.now(), at.settings().patience()).stream()
+        .anyMatch(peer -> peer.card().runner() && peer.uptime(at.now()).toSeconds() < 10);
   }
 
   /**
