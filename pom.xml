@@ -4,7 +4,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.koi</groupId>
   <artifactId>koi</artifactId>
-  <version>0.5.0</version>
+  <version>0.6.0</version>
   <packaging>pom</packaging>
   <name>koi</name>
   <description>A high-availability cluster manager: at most one master, always.</description>

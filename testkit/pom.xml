@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <parent><groupId>dev.koi</groupId><artifactId>koi</artifactId><version>0.5.0</version></parent>
+  <parent><groupId>dev.koi</groupId><artifactId>koi</artifactId><version>0.6.0</version></parent>
   <artifactId>testkit</artifactId>
   <name>koi testkit</name>
   <description>Settings and fixed seeds for the tests of the other modules. Not shipped.</description>

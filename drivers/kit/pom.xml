@@ -3,7 +3,7 @@
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
   <parent>
-    <groupId>dev.koi</groupId><artifactId>koi</artifactId><version>0.5.0</version><relativePath>../../pom.xml</relativePath>
+    <groupId>dev.koi</groupId><artifactId>koi</artifactId><version>0.6.0</version><relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>drivers-kit</artifactId>
   <name>koi driver kit</name>
