@@ -158,7 +158,8 @@ class SuspendedApplicationsTest(EngineCase):
         ):
             machine.run("systemctl stop job.timer job.service")  # or its job would end each suspension
             self.cut_cable(disturb)
-            self.a.run(f"koi move default {first}")
+            # OK needs only one successor, so the former master may still be starting its service.
+            eventually(lambda: self.a.attempt(f"koi move default {first}").returncode == 0, "it moves back")
             self.assertEqual(first, self.settled_master())
 
     def test_a_container_outlasts_a_short_cut_and_is_replaced_after_a_long_one(self):
