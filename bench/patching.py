@@ -32,6 +32,7 @@ from harness.network import Network
 
 PYTHON = os.environ.get("KOI_TEST_PYTHON", "/usr/bin/python3")
 HERE = Path(__file__).parent
+PLACE = Path("/opt/koi")  # of the checkout on the machines, so that fixtures name no folder of this one
 ADDRESSES = {"a": "10.9.0.1", "b": "10.9.0.2", "c": "10.9.0.3"}
 # The length and the period of each client's transactions, in milliseconds.
 SHORT_CLIENTS, LONG_PERIOD = ("20/97", "20/101", "20/103"), 8000
@@ -58,9 +59,9 @@ class Site:
         ]
         for machine in self.machines:
             cleanup.callback(machine.cut_power)
-            share_checkout(machine)
+            share_checkout(machine, PLACE)
             self.boot(machine)
-            install_checkout(machine)
+            install_checkout(machine, PLACE)
             machine.run("mkdir -p /etc/koi/services && systemctl disable --now pgbouncer")
 
     def boot(self, machine: Container) -> None:

@@ -72,7 +72,11 @@ def archive(target, folder, *parts):
 
 def keep_state(folder, target):
     for file in folder.glob("state/**/*"):
-        if file.is_file() and file.stat().st_size > 0 and not file.name.endswith(("lock", "reserve")):
+        if (
+            file.is_file()
+            and file.stat().st_size > 0
+            and not file.name.endswith(("lock", "reserve", "cgroup"))
+        ):
             keep(file, target / file.relative_to(folder))
 
 

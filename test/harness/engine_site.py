@@ -70,17 +70,17 @@ def write(machine: Container, path: str, text: str) -> None:
     file.write_text(text, encoding="utf-8")
 
 
-def share_checkout(machine: Container) -> None:
+def share_checkout(machine: Container, place: Path = ROOT) -> None:
     """From its next boot on, the machine has this checkout and its JDK."""
     java = re.findall(r'"([^"]*)/bin/java"', (ROOT / "build/launch/koi").read_text(encoding="utf-8"))[0]
-    for path in (ROOT, java):
-        machine.share(path, path)
+    machine.share(ROOT, place)
+    machine.share(java, java)
 
 
-def install_checkout(machine: Container) -> None:
+def install_checkout(machine: Container, place: Path = ROOT) -> None:
     """Gives a running machine that shares the checkout its programs and its unit."""
     shutil.copy(ROOT / "packaging/systemd/koinode.service", machine.home)
-    machine.run(f"ln -s {ROOT}/bin/koi /usr/bin && ln -s {ROOT}/bin/koinode /usr/sbin")
+    machine.run(f"ln -s {place}/bin/koi /usr/bin && ln -s {place}/bin/koinode /usr/sbin")
     machine.run("mv koinode.service /etc/systemd/system && systemctl daemon-reload")
 
 

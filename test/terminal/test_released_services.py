@@ -28,6 +28,7 @@ class ReleasedServicesTest(unittest.TestCase):
             "level4/templates": 10,
             "level5/templates": 14,
             "level6/templates": 14,
+            "level7/templates": 14,
         }
         for folder, count in counts.items():
             with self.subTest(folder):

@@ -94,3 +94,13 @@ class Level6Pair(Level5Pair):
     def test_an_export_has_the_certificate_authority(self) -> None:
         (line,) = re.findall(r'(?m)^tls_authority "(.+)"$', self.decrypt_export("postgresql"))
         self.assertIn("PRIVATE KEY", json.loads(base64.b64decode(line))["current"]["key"])
+
+
+class Level7Pair(Level6Pair):
+    level = 7
+
+    def check_additions(self, status: dict[str, Any]) -> None:
+        super().check_additions(status)
+        definition = " ".join(self.obeyed(self.node, "export").split())
+        for key in ("apart_from default", "after cache/redis"):
+            self.assertIn(key, definition)

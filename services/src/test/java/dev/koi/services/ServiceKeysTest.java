@@ -35,7 +35,7 @@ class ServiceKeysTest {
   @Test
   void everyReleasedKeyHasTheDigestOfTheRelease() throws IOException {
     List<String> lines = new ArrayList<>();
-    for (String level : List.of("level4", "level5", "level6")) {
+    for (String level : List.of("level4", "level5", "level6", "level7")) {
       lines.addAll(Files.readAllLines(Path.of("../test/fixtures", level, "setting-digests.txt")));
     }
     Set<String> covered = new TreeSet<>();
@@ -46,7 +46,7 @@ class ServiceKeysTest {
       covered.addAll(conf.positions().keySet());
     }
     assertThat(ServiceKeys.ALL)
-        .filteredOn(key -> key.level() <= FeatureLevel.DEFAULTS)
+        .filteredOn(key -> key.level() <= FeatureLevel.DEPENDENCIES)
         .extracting(ServiceKey::name)
         .as("a new key must name its feature level")
         .isSubsetOf(covered);

@@ -4,6 +4,7 @@ import static dev.koi.node.compat.Fixtures.LEVEL3;
 import static dev.koi.node.compat.Fixtures.LEVEL4;
 import static dev.koi.node.compat.Fixtures.LEVEL5;
 import static dev.koi.node.compat.Fixtures.LEVEL6;
+import static dev.koi.node.compat.Fixtures.LEVEL7;
 import static dev.koi.node.compat.FrozenJson.JSON;
 import static dev.koi.node.compat.FrozenJson.field;
 import static dev.koi.node.compat.FrozenJson.leaves;
@@ -26,6 +27,8 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.name.ZoneName;
+import dev.koi.core.patch.PatchRound;
+import dev.koi.core.patch.PatchState;
 import dev.koi.core.raft.Content;
 import dev.koi.core.raft.Entry;
 import dev.koi.core.raft.Stored;
@@ -34,6 +37,8 @@ import dev.koi.core.rollout.Revision;
 import dev.koi.core.rollout.Upgrade;
 import dev.koi.core.runner.GroupSnapshot;
 import dev.koi.core.runner.ServiceSnapshot;
+import dev.koi.core.service.DatabaseDriver;
+import dev.koi.core.service.DatabaseLogin;
 import dev.koi.core.store.Key;
 import dev.koi.core.store.Store;
 import dev.koi.core.tls.CertifiedService;
@@ -41,6 +46,7 @@ import dev.koi.core.tls.TlsState;
 import dev.koi.node.consensus.ReplicatedState;
 import dev.koi.node.journal.JournalFolder;
 import dev.koi.node.real.RealDisk;
+import dev.koi.services.ServiceConf;
 import dev.koi.services.ServiceMarker;
 import dev.koi.services.definition.DefinitionCipher;
 import dev.koi.services.definition.DefinitionKeys;
@@ -79,6 +85,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedSet;
 import java.util.Set;
 import java.util.stream.IntStream;
@@ -108,7 +115,12 @@ class DefinitionFormatsTest {
           new Cluster(LEVEL6, "pair", "b", List.of("TAKING_BACK", "RESTART", "DRILL")),
           new Cluster(
               LEVEL6, "postgresql", "c", List.of("DRILL", "RESTORE", "UPGRADE", "HAND_BACK")),
-          new Cluster(LEVEL6, "mariadb", "c", List.of("DRILL", "RESTORE", "UPGRADE", "HAND_BACK")));
+          new Cluster(LEVEL6, "mariadb", "c", List.of("DRILL", "RESTORE", "UPGRADE", "HAND_BACK")),
+          new Cluster(LEVEL7, "pair", "b", List.of("TAKING_BACK", "RESTART", "DRILL")),
+          new Cluster(
+              LEVEL7, "postgresql", "c", List.of("DRILL", "RESTORE", "UPGRADE", "HAND_BACK")),
+          new Cluster(LEVEL7, "mariadb", "c", List.of("DRILL", "RESTORE", "UPGRADE", "HAND_BACK")),
+          new Cluster(LEVEL7, "application", "b", List.of("change service postgresql")));
 
   @TempDir Path temporary;
 
@@ -208,14 +220,14 @@ class DefinitionFormatsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LEVEL3", "LEVEL4", "LEVEL5", "LEVEL6"})
+  @EnumSource(names = {"LEVEL3", "LEVEL4", "LEVEL5", "LEVEL6", "LEVEL7"})
   void theStateOfAHandoverKeepsEveryField(Fixtures level) throws Exception {
     byte[] frozen = level.read("pair/handover.state");
     assertThat(HandoverCodec.encode(HandoverCodec.decode(frozen))).isEqualTo(frozen);
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LEVEL4", "LEVEL5", "LEVEL6"})
+  @EnumSource(names = {"LEVEL4", "LEVEL5", "LEVEL6", "LEVEL7"})
   void drillsKeepEveryField(Fixtures level) throws Exception {
     Store store = Backup.decode(level.read("postgresql/koi.backup")).image().store();
     assertKeepsFields(
@@ -225,7 +237,7 @@ class DefinitionFormatsTest {
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LEVEL4", "LEVEL5", "LEVEL6"})
+  @EnumSource(names = {"LEVEL4", "LEVEL5", "LEVEL6", "LEVEL7"})
   void delaysKeepEveryLine(Fixtures level) throws Exception {
     byte[] frozen = level.read("pair/a/state/delays");
     assertThat(DelayCodec.encode(DelayCodec.decode(frozen))).isEqualTo(frozen);
@@ -233,14 +245,14 @@ class DefinitionFormatsTest {
 
   /** Deriving its key is slow, so slow_definition_fixtures.py decrypts it. */
   @ParameterizedTest
-  @EnumSource(names = {"LEVEL4", "LEVEL5", "LEVEL6"})
+  @EnumSource(names = {"LEVEL4", "LEVEL5", "LEVEL6", "LEVEL7"})
   void theEncryptedExportIsWellFormed(Fixtures level) {
     assertThatCode(() -> EncryptedExport.parse(level.read("pair/cluster.export")))
         .doesNotThrowAnyException();
   }
 
   @ParameterizedTest
-  @EnumSource(names = {"LEVEL5", "LEVEL6"})
+  @EnumSource(names = {"LEVEL5", "LEVEL6", "LEVEL7"})
   void aGroupKeepsItsPreferredZone(Fixtures level) throws Exception {
     var groups = Backup.decode(level.read("pair/koi.backup")).image().agreed().spec().groups();
     assertThat(requireNonNull(groups.get(new GroupName("cache"))).preferZone())
@@ -252,7 +264,9 @@ class DefinitionFormatsTest {
     "LEVEL5, postgresql, 17, PREPARE STOP CONVERT GRANT FOLLOW FINISH",
     "LEVEL5, mariadb, 11.8, NODES",
     "LEVEL6, postgresql, 17, PREPARE STOP CONVERT GRANT FOLLOW FINISH",
-    "LEVEL6, mariadb, 11.8, NODES"
+    "LEVEL6, mariadb, 11.8, NODES",
+    "LEVEL7, postgresql, 17, PREPARE STOP CONVERT GRANT FOLLOW FINISH",
+    "LEVEL7, mariadb, 11.8, NODES"
   })
   void theStagesOfAnUpgradeAreRead(Fixtures level, String cluster, String version, String stages)
       throws Exception {
@@ -373,6 +387,33 @@ class DefinitionFormatsTest {
     String frozen = valuesOf(LEVEL6, "postgresql", new Key(ExportRecord.KEY)).getLast();
     assertKeepsFields(ExportRecord.class, frozen);
     assertThat(DefinitionJson.read(ExportRecord.class, frozen).authority()).isNotEmpty();
+  }
+
+  @Test
+  void roundsOfPatchingKeepEveryStep() throws Exception {
+    List<PatchState> states = new ArrayList<>();
+    for (String frozen : valuesOf(LEVEL7, "application", PatchState.KEY)) {
+      assertKeepsFields(PatchState.class, frozen);
+      states.add(DefinitionJson.read(PatchState.class, frozen));
+    }
+    assertThat(states.stream().map(PatchState::visit).filter(Objects::nonNull))
+        .map(PatchRound.Visit::step)
+        .contains(PatchRound.Step.values());
+    assertThat(states.stream().map(PatchState::round).filter(Objects::nonNull))
+        .map(PatchRound::phase)
+        .contains(PatchRound.Phase.FAILED, PatchRound.Phase.DONE);
+    assertThat(states.getLast().patched()).containsOnlyKeys("a", "b", "c");
+    assertThat(requireNonNull(states.getLast().permit()).held()).isTrue();
+  }
+
+  @Test
+  void anApplicationKeepsItsLogin() throws Exception {
+    Path conf = extractEtc(LEVEL7, "application").resolve("groups/web/60-shop/service.conf");
+    ServiceConf parsed = ServiceConf.parse("service.conf", Files.readString(conf));
+    assertThat(parsed.errors()).isEmpty();
+    DatabaseLogin login = requireNonNull(parsed.options().dependencies().login());
+    assertThat(login.database()).isEqualTo("shop");
+    assertThat(login.driver()).isEqualTo(DatabaseDriver.JDBC);
   }
 
   private DefinitionCipher cipher(byte[] keyFile) throws Exception {

@@ -16,7 +16,8 @@ public enum Fixtures {
   LEVEL3,
   LEVEL4,
   LEVEL5,
-  LEVEL6;
+  LEVEL6,
+  LEVEL7;
 
   public Path resolve(String name) {
     return Path.of("..", "test", "fixtures", folderName(), name);

@@ -28,7 +28,7 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 5, 6})
+  @ValueSource(ints = {4, 5, 6, 7})
   void markersAreFound(int level) {
     Instance db = instance(level, "master");
     assertThat(
@@ -44,7 +44,7 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 5, 6})
+  @ValueSource(ints = {4, 5, 6, 7})
   void commitsWaitForTheStandby(int level) {
     Assignment assignment = Assignment.parse(instance(level, "master").read(Marker.ASSIGNMENT));
     assertThat(assignment.waits()).isTrue();
@@ -52,14 +52,14 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 5, 6})
+  @ValueSource(ints = {4, 5, 6, 7})
   void theDataFromBeforeTheRestoreDoesNotExpire(int level) {
     new FormerDirectories(instance(level, "master")).report();
     assertThat(said).anyMatch(line -> line.matches("KOI_SOLE_COPY .*old-.*"));
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {4, 5, 6})
+  @ValueSource(ints = {4, 5, 6, 7})
   void theRepositoryKeepsItsOwnerAndItsRecords(int level) {
     Repository repository = new Repository(instance(level, "master"));
     assertThat(repository.isClaimed()).isTrue();
@@ -78,7 +78,7 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 6})
+  @ValueSource(ints = {5, 6, 7})
   void aTermNamesItsLastBinaryLog(int level) {
     Repository repository = new Repository(instance(level, "master"));
     assertThat(repository.terms())
@@ -87,14 +87,14 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 6})
+  @ValueSource(ints = {5, 6, 7})
   void theStartOfTheBinaryLogIsRead(int level) {
     String frozen = instance(level, "master").read(Marker.KOI_LOG_START);
     assertThat(LogStart.parse(frozen).text()).isEqualTo(frozen);
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 6})
+  @ValueSource(ints = {5, 6, 7})
   void upgradedDataKeepsItsVersion(int level) {
     String frozen = instance(level, "upgraded").read(Marker.KOI_VERSION);
     DataVersion data = DataVersion.of(frozen, Optional.empty()).orElseThrow();

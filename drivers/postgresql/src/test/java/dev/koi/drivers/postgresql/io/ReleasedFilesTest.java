@@ -39,7 +39,7 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4, 5, 6})
+  @ValueSource(ints = {3, 4, 5, 6, 7})
   void markersAreFound(int level) throws IOException {
     Instance pg = master(level);
     assertThat(List.of(Marker.STARTED, Marker.PID, Marker.KOI_PROMOTED)).allMatch(pg::has);
@@ -48,14 +48,14 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4, 5, 6})
+  @ValueSource(ints = {3, 4, 5, 6, 7})
   void theNoteOfTheRepositoryIsRead(int level) throws IOException {
     String frozen = Disk.read(master(level).file(Marker.REPOSITORY));
     assertThat(RepositoryNote.parse(frozen).text()).isEqualToIgnoringWhitespace(frozen);
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {3, 4, 5, 6})
+  @ValueSource(ints = {3, 4, 5, 6, 7})
   void theDataFromBeforeTheRestoreDoesNotExpire(int level) throws IOException {
     Instance pg = master(level);
     new FormerDirectories(pg).limitTo(0);
@@ -63,7 +63,7 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 6})
+  @ValueSource(ints = {5, 6, 7})
   void theAddressesOfThePeersAreRead(int level) throws IOException {
     Instance pg = master(level);
     String frozen = Disk.read(pg.file(Marker.PEERS));
@@ -73,7 +73,7 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 6})
+  @ValueSource(ints = {5, 6, 7})
   void aConversionThatAwaitsItsPromotionIsFound(int level) throws IOException {
     Instance next = instance(level, "converted", "17/main");
     assertThat(List.of(Marker.UPGRADING, Marker.CONVERTED)).allMatch(next::has);
@@ -85,7 +85,7 @@ class ReleasedFilesTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {5, 6})
+  @ValueSource(ints = {5, 6, 7})
   void theDataFromBeforeTheUpgradeDoesNotExpire(int level) throws IOException {
     Instance pg = instance(level, "upgraded", "main");
     new FormerDirectories(pg).limitTo(0);
