@@ -426,6 +426,7 @@ class PoolersTest(ScriptsCase):
 
     def test_a_disabled_database_is_a_critical_problem(self) -> None:
         self.start_template()
+        self.connect()  # PgBouncer lists a database of the wildcard entry only while it has a connection
         for command in ("DISABLE", "ENABLE"):
             psql = ("psql", "-h", self.c.folder, "-p", self.port, "-U", "pgbouncer", "pgbouncer")
             self.c.run(*map(str, psql), "-c", f"{command} app")
