@@ -19,6 +19,7 @@ from harness.pgclient import Connection, Writer, network_namespace
 from harness.postgresql_site import PATIENCE, end_killed_server
 
 ADDRESSES = {"a": "10.9.0.1", "b": "10.9.0.2", "c": "10.9.0.3"}
+PROGRAM = shutil.which("patroni") or "patroni"  # test/with-debian-13 puts a newer one into the path
 TIMERS = {"ttl": 20, "loop_wait": 1, "retry_timeout": 3}
 # The client repeats an unanswered SYN after this time, or the outage would be rounded up to its time-out.
 HANDSHAKE = 0.02
@@ -145,7 +146,7 @@ class PatroniSite:
             self.processes[name] = [self.spawn(name, etcd_command(name, self.default_timers))]
         for name in names:
             await_that(partial(self.etcd_is_ready, name), PATIENCE, f"etcd on {name} is ready", 0.1)
-            self.processes[name].append(self.spawn(name, ["patroni", "patroni.yml"]))
+            self.processes[name].append(self.spawn(name, [PROGRAM, "patroni.yml"]))
 
     def etcd_is_ready(self, name: str) -> bool:
         """Patroni ends with an error if it meets an etcd that has not decided on its version."""

@@ -12,7 +12,7 @@ from bench.comparison.part_clients import is_installed
 from bench.comparison.part_postgresql import PROFILE, lose_node, start_client
 from bench.comparison.results import Part
 from bench.comparison.versions import version
-from bench.patroni_site import HANDSHAKE, PatroniSite
+from bench.patroni_site import HANDSHAKE, PROGRAM, PatroniSite
 from bench.plain_site import PlainSite
 from bench.postgresql_outage import KoiSite
 from harness.cluster import Failure, await_that
@@ -106,7 +106,7 @@ def new_site(name: str, options: Options, part: Part) -> KoiSite | PatroniSite |
     assert programs is not None
     part.configurations["PostgreSQL"] = programs.parent.name
     if name == "Patroni":
-        part.configurations[name] = f"{version('patroni')}, synchronous, with its and etcd's default timers"
+        part.configurations[name] = f"{version(PROGRAM)}, synchronous, with its and etcd's default timers"
         return PatroniSite(programs, default_timers=True)
     roots = {build.name: build.root for build in options.builds}
     return PlainSite() if name == PLAIN else KoiSite(PROFILE, root=roots[name])

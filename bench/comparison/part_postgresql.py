@@ -9,7 +9,7 @@ from bench.comparison.hosts import NAMES
 from bench.comparison.options import Options, record_failure, say
 from bench.comparison.results import Part
 from bench.comparison.versions import reason_to_skip, version
-from bench.patroni_site import TIMERS, PatroniSite
+from bench.patroni_site import PROGRAM, TIMERS, PatroniSite
 from bench.postgresql_load import RATE, ROWS, create_accounts, loaded_outage
 from bench.postgresql_outage import KoiSite, outage
 from bench.postgresql_reload import reload_time
@@ -35,7 +35,7 @@ def new_site(name: str, max_connections: int, options: Options, part: Part) -> S
     else:
         site = PatroniSite(programs, max_connections)
         timers = ", ".join(f"{key} {value}" for key, value in TIMERS.items())
-        settings = f"{version('patroni')}, {timers}, etcd on each node with heartbeat-interval 30, {database}"
+        settings = f"{version(PROGRAM)}, {timers}, etcd on each node with heartbeat-interval 30, {database}"
     part.configurations[f"{name} with PostgreSQL"] = settings
     return site
 

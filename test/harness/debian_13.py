@@ -5,6 +5,7 @@ test/with-debian-13 runs a command with such a server in place of the installed 
 
 import argparse
 import fcntl
+import re
 import shutil
 import tempfile
 from pathlib import Path
@@ -21,6 +22,7 @@ SOFTWARE = {
         "sbin/mariadbd",
         ("mariadb-server", "mariadb-server-core", "mariadb-client", "mariadb-client-core", "mariadb-backup"),
     ),
+    "patroni": ("bin/patroni", ("patroni", "python3-etcd", "python3.13-minimal")),
     "pgbackrest": ("bin/pgbackrest", ("pgbackrest",)),
     "pgbouncer": ("sbin/pgbouncer", ("pgbouncer",)),
     "postgresql": ("lib/postgresql/17/bin/postgres", ("postgresql-17", "postgresql-client-17")),
@@ -34,6 +36,13 @@ def is_binary(file: Path) -> bool:
         return False
     with file.open("rb") as content:
         return content.read(4) == b"\x7fELF"
+
+
+def use_python(python: Path, programs: list[Path]) -> None:
+    """Makes the scripts run on this Python, and compiles its modules as their installation would."""
+    for script in (each for each in programs if not each.is_symlink() and not is_binary(each)):
+        script.write_text(re.sub(r"\A#! */usr/bin/python3", f"#!{python}", script.read_text()))
+    run(python, "-m", "compileall", "-q", *python.parents[1].glob("lib/python3*"))
 
 
 def unpack(packages: tuple[str, ...], prefix: Path) -> None:
@@ -52,6 +61,8 @@ def unpack(packages: tuple[str, ...], prefix: Path) -> None:
         if is_binary(program):
             run("patchelf", "--set-interpreter", loader, program)
             run("patchelf", "--force-rpath", "--set-rpath", loader.parent, program)
+    if (python := prefix / "usr/bin/python3.13") in programs:
+        use_python(python, programs)
     run("chmod", "a+rX", CACHE.parent, CACHE)
     run("chmod", "-R", "a+rX", prefix)
     (prefix / "unpacked").touch()
