@@ -1,5 +1,6 @@
 """The packages under test, and Debian roots to install them in. The roots are cached in build/debian."""
 
+import atexit
 import contextlib
 import fcntl
 import functools
@@ -65,8 +66,15 @@ def deb():
     """Of this checkout, or from the folder $KOI_DIST."""
     if folder := os.environ.get("KOI_DIST"):
         return deb_in(folder)
-    run(ROOT / "bin/package")
-    return deb_in(ROOT / "build/dist")
+    # A module gets a copy, because the one that runs beside it replaces build/dist with its own build.
+    CACHE.mkdir(parents=True, exist_ok=True)
+    folder = tempfile.mkdtemp(prefix="dist-", dir=CACHE)
+    atexit.register(shutil.rmtree, folder)
+    with open(CACHE / "dist.lock", "w") as lock:
+        fcntl.flock(lock, fcntl.LOCK_EX)
+        run(ROOT / "bin/package")
+        shutil.copytree(ROOT / "build/dist", folder, dirs_exist_ok=True)
+    return deb_in(folder)
 
 
 def released_deb(commit=LAST_RELEASE):
