@@ -198,6 +198,7 @@ class Cluster(BackupCase):
         self.make_master("a")
         yield ask(self.site, "drained", "drain a")
         self.eventually(lambda: self.site.settled(late=True) in ("b", "c"), "a is drained", PATIENCE)
+        self.await_last_backup()
         yield from self.ask_each("drained", DRAINED)
         yield ask(self.site, "drained", "undrain a")
         self.make_master("a")
@@ -214,8 +215,7 @@ class Cluster(BackupCase):
         self.eventually(lambda: self.site["a"].koi("move", "default", "a").returncode == 0, "a", PATIENCE)
         self.eventually(lambda: self.site.acknowledging("a") == 1, "b follows a", PATIENCE)
         self.await_verdict("DEGRADED")
-        read = "the new master has read the repository"
-        self.eventually(lambda: self.group()["replication"].get("lastBackupMillis"), read, 2 * PATIENCE)
+        self.await_last_backup()
         yield from self.ask_each("one lost", ONE_LOST)
         self.site.power_off("b")
         self.await_verdict("NO QUORUM")
@@ -230,6 +230,10 @@ class Cluster(BackupCase):
         if self.await_replicating() != name:
             self.site.execute("a", "koi", "move", "default", name)
             self.assertEqual(name, self.await_replicating())
+
+    def await_last_backup(self) -> None:
+        read = "the new master has read the repository"
+        self.eventually(lambda: self.group()["replication"].get("lastBackupMillis"), read, 2 * PATIENCE)
 
     def await_verdict(self, verdict: str) -> None:
         self.eventually(lambda: self.view()["verdict"] == verdict, f"the verdict is {verdict}", PATIENCE)
