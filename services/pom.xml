@@ -8,6 +8,7 @@
   <description>Service folders, templates and the cluster definition.</description>
   <dependencies>
     <dependency><groupId>dev.koi</groupId><artifactId>config</artifactId></dependency>
+    <dependency><groupId>org.tukaani</groupId><artifactId>xz</artifactId><scope>test</scope></dependency>
     <dependency><groupId>dev.koi</groupId><artifactId>testkit</artifactId><scope>test</scope></dependency>
   </dependencies>
   <build>

@@ -64,6 +64,11 @@ def keep_json(value, target):
         print(json.dumps(value, ensure_ascii=False, indent=1), file=out)
 
 
+def keep_answer(folder, line, code, answer):
+    with open(folder / "answers.jsonl", "a", encoding="utf-8") as out:
+        print(json.dumps({"cli": line, "code": code, "output": answer}), file=out)
+
+
 def archive(target, folder, *parts):
     """With owners, modes and links, which git does not keep."""
     with open(target, "xb") as out:

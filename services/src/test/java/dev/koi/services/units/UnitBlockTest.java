@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.koi.core.name.GroupName;
 import dev.koi.services.units.ServiceUnits.Kind;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -11,8 +12,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.tukaani.xz.XZInputStream;
 
 class UnitBlockTest {
 
@@ -102,6 +105,23 @@ class UnitBlockTest {
     assertThat(UnitBlock.isFor(text, folder)).isTrue();
     assertThat(UnitBlock.isFor(text, folder.getParent())).isTrue();
     assertThat(UnitBlock.isFor(text, folder.resolveSibling("we"))).isFalse();
+  }
+
+  @Test
+  void aDropInOfLevel7IsRecognised(@TempDir Path folder) throws Exception {
+    Path frozen = Path.of("../test/fixtures/level7/application/files.tar.xz");
+    try (var in = new XZInputStream(Files.newInputStream(frozen))) {
+      Files.copy(in, folder.resolve("files.tar"));
+    }
+    var tar = new ProcessBuilder("tar", "-xof", "files.tar", "a/shop.service.d");
+    assertThat(tar.directory(folder.toFile()).start().waitFor()).isZero();
+    String name = UnitBlock.FILE_PREFIX + "it-only-on-the-master-of-web.conf";
+    String text = Files.readString(folder.resolve("a/shop.service.d").resolve(name));
+
+    assertThat(text)
+        .startsWith(UnitBlock.header(STATE))
+        .contains(UnitBlock.loginFile("shop.service") + "\n");
+    assertThat(UnitBlock.isFor(text, Path.of("/etc/koi/groups/web/60-shop"))).isTrue();
   }
 
   @Test
