@@ -33,7 +33,7 @@ record Failback(SortedMap<NodeId, Moment> fitSince, @Nullable NodeId to, @Nullab
       int preference = placement.preference(name, peer);
       if (preference < current
           && RankingResults.of(peer, name).penalty() <= penalty
-          && candidates.fitness(peer, name) instanceof Fitness.Fit) {
+          && placement.wouldReplace(name, peer, holder)) {
         Moment since = at.leadership().fitSince(name).getOrDefault(peer.id(), at.now());
         fitSince.put(peer.id(), since);
         if (preference < best) {

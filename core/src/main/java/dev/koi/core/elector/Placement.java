@@ -114,27 +114,42 @@ final class Placement {
     for (Peer peer : at.heard().reporting(group)) {
       int health = health(candidates.fitnessApartFromData(peer, group));
       if (health < HEALTH.size()) {
-        boolean failed = candidates.failedLately(peer, group) != null;
-        int checks = RankingResults.of(peer, group).penalty();
-        ranked.add(
-            new Ranked(peer, health, failed, checks, preference(group, peer), masters(peer.id())));
+        ranked.add(ranked(group, peer, health));
       }
     }
+    ranked.sort(order(group));
+    return ranked;
+  }
+
+  private Ranked ranked(GroupName group, Peer peer, int health) {
+    boolean failed = candidates.failedLately(peer, group) != null;
+    int checks = RankingResults.of(peer, group).penalty();
+    return new Ranked(peer, health, failed, checks, preference(group, peer), masters(peer.id()));
+  }
+
+  /**
+   * Whether the node is fit, and a grant would choose it before the holder. A move that nobody
+   * ordered needs that, or the holder would be recalled and granted the group again.
+   */
+  boolean wouldReplace(GroupName group, Peer peer, Peer holder) {
+    return candidates.fitness(peer, group) instanceof Fitness.Fit
+        && order(group).compare(ranked(group, peer, 0), ranked(group, holder, 0)) < 0;
+  }
+
+  private Comparator<Ranked> order(GroupName group) {
     // At each level of health a recent failure comes last: else two failing nodes take turns for
     // ever.
-    ranked.sort(
-        Comparator.comparingInt(Ranked::health)
-            .thenComparing(Ranked::failedLately)
-            .thenComparing(r -> isUnusable(group, r.peer()))
-            .thenComparing(r -> r.peer().health().unsteady())
-            .thenComparingInt(Ranked::checks)
-            .thenComparingInt(Ranked::preference)
-            .thenComparing(r -> holdsApart(group, r.peer()))
-            .thenComparingInt(Ranked::masters)
-            .thenComparing(r -> r.peer().uptime(at.now()), Comparator.reverseOrder())
-            .thenComparing(r -> r.peer().card().name())
-            .thenComparing(r -> r.peer().id(), Comparator.reverseOrder()));
-    return ranked;
+    return Comparator.comparingInt(Ranked::health)
+        .thenComparing(Ranked::failedLately)
+        .thenComparing(r -> isUnusable(group, r.peer()))
+        .thenComparing(r -> r.peer().health().unsteady())
+        .thenComparingInt(Ranked::checks)
+        .thenComparingInt(Ranked::preference)
+        .thenComparing(r -> holdsApart(group, r.peer()))
+        .thenComparingInt(Ranked::masters)
+        .thenComparing(r -> r.peer().uptime(at.now()), Comparator.reverseOrder())
+        .thenComparing(r -> r.peer().card().name())
+        .thenComparing(r -> r.peer().id(), Comparator.reverseOrder());
   }
 
   private static int health(Fitness fitness) {
@@ -203,8 +218,7 @@ final class Placement {
     Choice next = choose(group, null);
     return next != null
         && !holdsApart(group, next.runner())
-        && preference(group, next.runner()) <= preference(group, holder)
-        && candidates.fitness(next.runner(), group) instanceof Fitness.Fit;
+        && wouldReplace(group, next.runner(), holder);
   }
 
   /** Whether a ranking check of a candidate has no result yet. */

@@ -8,7 +8,6 @@ import dev.koi.core.message.Held;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.name.ServiceName;
-import dev.koi.core.reason.ElectorReason.Fitness;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.List;
@@ -94,13 +93,12 @@ public record RankingMove(
       boolean passes = own.penalty() + own.suspect() == 0;
       return calm(own, passes ? timers.withoutOrder() : timers, at.now());
     }
-    Candidates candidates = new Candidates(at);
     SortedMap<NodeId, Moment> betterSince = new TreeMap<>();
     NodeId to = null;
     Moment due = null;
     for (Peer peer : placement.rankApartFromData(name)) {
       if (RankingResults.of(peer, name).isBetterThan(own)
-          && candidates.fitness(peer, name) instanceof Fitness.Fit) {
+          && placement.wouldReplace(name, peer, holder)) {
         Moment since = timers.betterSince().getOrDefault(peer.id(), at.now());
         betterSince.put(peer.id(), since);
         if (to == null) {

@@ -25,6 +25,7 @@ public enum Cause {
   ROLL_OUT("roll-out", true, "A roll-out stopped the group on %s"),
   STOP("stop", true, "The daemon or the services on %s were stopped"),
   FAILBACK("failback", true, "The group returned from %s to a node that it prefers"),
+  APART_FROM("apart-from", true, "The group left %s before its service started, for apart_from"),
   STANDBY_OF("standby-of", true, "%s no longer had the standby that the group runs beside"),
   SETTINGS("settings", true, "The group's settings changed, so %s had to give it up");
 

@@ -67,10 +67,8 @@ public final class EventDetails {
         case Relocation.Outranked _ -> Cause.RANKING_CHECK.word();
         case Relocation.Unsteady _ -> Cause.SUSPENSIONS.word();
         case Relocation.CutOff _ -> Cause.STANDBYS_UNREACHED.word();
-        case Relocation.ScopeChanged _,
-            Relocation.Replicated _,
-            Relocation.NotARunner _,
-            Relocation.Apart _ ->
+        case Relocation.Apart _ -> Cause.APART_FROM.word();
+        case Relocation.ScopeChanged _, Relocation.Replicated _, Relocation.NotARunner _ ->
             Cause.SETTINGS.word();
       };
     }

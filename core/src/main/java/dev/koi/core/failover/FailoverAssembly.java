@@ -585,6 +585,7 @@ public final class FailoverAssembly {
               ? object.equals("stop") && words.contains(group.text())
               : verb.equals("stop") && ofNode && (scope == null || ofGroup);
       case FAILBACK,
+          APART_FROM,
           STANDBY_OF,
           SETTINGS,
           NODE_LOST,

@@ -26,6 +26,7 @@ import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.Message.Heartbeat;
 import dev.koi.core.message.Message.Report;
+import dev.koi.core.message.NodeHealth;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.RankingCheck;
 import dev.koi.core.message.Seat;
@@ -67,7 +68,7 @@ import java.util.TreeSet;
  *   has db               every node reports a group that is not declared
  *   remove db | move db b | demote db | run db b | stop db b | drain b | undrain b
  *   maintenance db|b on|off [MS]   of a group, or of a node (one letter); MS: when it ends
- *   b silent|heard|late|punctual
+ *   b silent|heard|late|punctual|losing-leader|following
  *   b db ready|unready|failed|deaf|stuck|stray|tame    deaf: takes no grant; stuck: does not release
  *   b db resumed|steady  whether it has just come out of a suspension
  *   apart db web         the runners report whether they hold the other of these groups
@@ -101,6 +102,7 @@ final class GroupCluster {
     final SortedMap<GroupName, Worker> workers = new TreeMap<>();
     boolean silent;
     boolean late;
+    boolean unsteady;
     boolean elector = true;
     HighWater recorded = HighWater.NONE;
   }
@@ -243,6 +245,7 @@ final class GroupCluster {
     switch (how) {
       case "silent", "heard" -> node.silent = how.equals("silent");
       case "late", "punctual" -> node.late = how.equals("late");
+      case "losing-leader", "following" -> node.unsteady = how.equals("losing-leader");
       case "ready", "unready" -> worker.ready = how.equals("ready");
       case "stray", "tame" -> worker.stray = how.equals("stray");
       case "vip" -> worker.vip = !worker.vip;
@@ -326,7 +329,12 @@ final class GroupCluster {
     Seat seat = node.elector ? new Seat(Cast.node(name).uuid(), Subject.STORE, true) : null;
     Heartbeat beat =
         new Heartbeat(card, claim, null, List.of(), Duration.ZERO, List.of(), millis, millis, seat);
-    Report report = new Report(millis, reports, new Safeguards(true, null, node.late));
+    Report report =
+        new Report(
+            millis,
+            reports,
+            new Safeguards(true, null, node.late),
+            new NodeHealth(List.of(), List.of(), node.unsteady));
     heard = heard.heartbeat(beat, now()).report(Cast.node(name), report, now());
   }
 
