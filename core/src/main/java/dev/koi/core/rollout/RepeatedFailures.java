@@ -61,17 +61,42 @@ public record RepeatedFailures(
       }
     }
     List<RepeatedFailures> found = new ArrayList<>();
-    series.forEach((group, failures) -> {
-      if (failures.size() < MIN_FAILURES || mayBeRepaired(failures, log, hasService)) {
+    series.forEach((group, related) -> {
+      List<Failover> all = afterLastEnd(related, memory);
+      if (all.size() < MIN_FAILURES || mayBeRepaired(all, log, hasService)) {
         return;
       }
-      Duration quiet = quiet(failures, memory);
+      Duration quiet = quiet(all, memory);
+      List<Failover> failures = sinceQuiet(all, quiet);
       if (apart(failures.getFirst().began(), now).compareTo(quiet) < 0) {
         Revision suspect = suspect(failures, log);
         found.add(new RepeatedFailures(group, failures, quiet, suspect, wayBack(suspect, log)));
       }
     });
     return found;
+  }
+
+  /** Failures whose problem has ended do not count again with the next one. */
+  private static List<Failover> afterLastEnd(List<Failover> failures, Duration memory) {
+    int end = failures.size();
+    for (int next = end - MIN_FAILURES - 1; next >= 0; next--) {
+      List<Failover> before = failures.subList(next + 1, end);
+      Duration gap = apart(before.getFirst().began(), failures.get(next).began());
+      if (before.size() >= MIN_FAILURES && gap.compareTo(quiet(before, memory)) >= 0) {
+        end = next + 1;
+      }
+    }
+    return failures.subList(0, end);
+  }
+
+  /** The group has worked after the earlier ones, so they had another cause. */
+  private static List<Failover> sinceQuiet(List<Failover> failures, Duration quiet) {
+    int end = MIN_FAILURES;
+    while (end < failures.size()
+        && apart(failures.get(end).began(), failures.get(end - 1).began()).compareTo(quiet) < 0) {
+      end++;
+    }
+    return failures.subList(0, end);
   }
 
   /** In either order, so that a clock that was set back does not prolong the problem by as much. */

@@ -105,6 +105,24 @@ class RepeatedFailuresTest {
   }
 
   @Test
+  void failuresBeforeAQuietTimeDoNotBlameTheirRevision() {
+    apply("good", 0);
+    crash(100, 300);
+    apply("bad", 500);
+    crash(510, 515, 520, 530);
+    assertThat(at(531).getFirst().failures()).hasSize(4);
+    assertThat(at(531).getFirst().wayBack().bundle()).isEqualTo("good");
+  }
+
+  @Test
+  void onceItHasEndedItNeedsThreeNewFailures() {
+    crash(10, 15, 20, 25, 900);
+    assertThat(at(901)).isEmpty();
+    crash(1000, 1100);
+    assertThat(at(1101).getFirst().failures()).hasSize(3);
+  }
+
+  @Test
   void aRollbackEndsItAndIsNotAdvisedTwice() {
     apply("good", 0);
     apply("bad", 10);
