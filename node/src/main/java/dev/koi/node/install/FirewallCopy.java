@@ -46,7 +46,7 @@ public final class FirewallCopy implements Firewall, AutoCloseable {
   private final Consumer<Event> inbox;
   private final ExecutorService thread =
       Executors.newSingleThreadExecutor(new BackgroundThreads("koi-firewall"));
-  private final Reading<List<ClientPath>> connections = new Reading<>(TcpConnections::established);
+  private final Reading<List<ClientPath>> connections = new Reading<>(TcpConnections::recent);
   private final Reading<String> digest = new Reading<>(() -> output(script("digest")));
   private final Set<ClientPath> admitted = new HashSet<>();
   private long triedAt;

@@ -15,20 +15,38 @@ import java.util.List;
 import java.util.Set;
 import java.util.StringTokenizer;
 
-/** Reads this machine's established TCP connections. It blocks. */
+/** Reads this machine's TCP connections. It blocks. */
 final class TcpConnections {
 
   private static final List<Path> TABLES =
       List.of(Path.of("/proc/net/tcp"), Path.of("/proc/net/tcp6"));
   private static final String ESTABLISHED = "01";
+  private static final String TIME_WAIT = "06";
+
+  /**
+   * That state lasts 6,000 ticks of 10 ms, so this is its first 10 s. More would let one connection
+   * that never logged in last until {@code RecentClients} counts it.
+   */
+  private static final long JUST_CLOSED = 5_000;
 
   /** Of each table. A busy server has more, and they are in no particular order. */
   private static final int MAX_LINES = 20_000;
 
   private TcpConnections() {}
 
-  /** A line of the tables has a number, this end, the other end and the state. */
   static List<ClientPath> established() throws IOException {
+    return read(false);
+  }
+
+  /**
+   * With those that this end has just closed, since a web server's clients are rarely connected.
+   */
+  static List<ClientPath> recent() throws IOException {
+    return read(true);
+  }
+
+  /** A line has a number, this end, the other end, the state, two queues, a timer and its ticks. */
+  private static List<ClientPath> read(boolean withClosed) throws IOException {
     Set<ClientPath> all = new LinkedHashSet<>();
     for (Path table : TABLES.stream().filter(Files::exists).toList()) {
       try (BufferedReader reader = Files.newBufferedReader(table)) {
@@ -41,13 +59,22 @@ final class TcpConnections {
           int port = Integer.parseInt(fields.nextToken(), 16);
           String other = fields.nextToken();
           fields.nextToken();
-          if (fields.nextToken().equals(ESTABLISHED)) {
+          String state = fields.nextToken();
+          if (state.equals(ESTABLISHED)
+              || (withClosed && state.equals(TIME_WAIT) && ticksLeft(fields) > JUST_CLOSED)) {
             all.add(new ClientPath(address(other), address(own), port));
           }
         }
       }
     }
     return List.copyOf(all);
+  }
+
+  private static long ticksLeft(StringTokenizer afterState) {
+    for (int skipped = 0; skipped < 3; skipped++) {
+      afterState.nextToken();
+    }
+    return Long.parseLong(afterState.nextToken(), 16);
   }
 
   static String key(InetAddress address) {

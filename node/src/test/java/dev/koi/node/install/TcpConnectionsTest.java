@@ -25,4 +25,19 @@ class TcpConnectionsTest {
           .containsOnly(new ClientPath("127.0.0.3", "127.0.0.2", listener.getLocalPort()));
     }
   }
+
+  @Test
+  void aClientWhoseConnectionTheServerHasClosedIsRecent() throws IOException {
+    InetAddress server = InetAddress.ofLiteral("127.0.0.2");
+    try (var listener = new ServerSocket(0, 1, server)) {
+      int port = listener.getLocalPort();
+      try (var client = new Socket(server, port, InetAddress.ofLiteral("127.0.0.3"), 0)) {
+        listener.accept().close();
+        assertThat(client.getInputStream().read()).isEqualTo(-1);
+      }
+      var path = new ClientPath("127.0.0.3", "127.0.0.2", port);
+      assertThat(TcpConnections.recent()).contains(path);
+      assertThat(TcpConnections.established()).doesNotContain(path);
+    }
+  }
 }
