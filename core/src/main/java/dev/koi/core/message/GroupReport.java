@@ -190,7 +190,7 @@ public record GroupReport(
     List<ServiceReport> checks = new ArrayList<>();
     for (ServiceReport s : services) {
       if (s.ranking() != null) {
-        checks.add(new ServiceReport(s.name(), s.state(), null, s.failed(), null, s.ranking()));
+        checks.add(new ServiceReport(s.name(), s.state(), null, s.failed(), null, s.ranking(), false));
       }
     }
     return new GroupReport(

@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
  * @param failed whether it is a failure of this service that keeps the group down
  * @param message what went wrong, or what the script said last; null if nothing
  * @param ranking null unless it has {@code on_failure rank}
+ * @param unconfirmed its latest check has failed, which does not count yet, or it is a unit that
+ *     has not outlasted the time between two checks
  */
 public record ServiceReport(
     ServiceName name,
@@ -17,7 +19,8 @@ public record ServiceReport(
     @Nullable Action action,
     boolean failed,
     @Nullable String message,
-    @Nullable RankingCheck ranking) {
+    @Nullable RankingCheck ranking,
+    boolean unconfirmed) {
 
   /** Of a service that is no ranking check. */
   public ServiceReport(
@@ -26,11 +29,11 @@ public record ServiceReport(
       @Nullable Action action,
       boolean failed,
       @Nullable String message) {
-    this(name, state, action, failed, message, null);
+    this(name, state, action, failed, message, null, false);
   }
 
   public ServiceReport with(@Nullable RankingCheck check) {
-    return new ServiceReport(name, state, action, failed, message, check);
+    return new ServiceReport(name, state, action, failed, message, check, unconfirmed);
   }
 
   /** Whether it is a ranking check with this result. */

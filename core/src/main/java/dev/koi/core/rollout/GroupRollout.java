@@ -461,7 +461,10 @@ final class GroupRollout {
       giveUpMove(master, new RolloutFailure.MoveFailed(master.name(), group));
     } else if (successor != null) {
       record.move(turn, group, master, successor);
-    } else if (options.mayInterrupt() && mayRestartForRepair() && standbysStayDown(late)) {
+    } else if (options.mayInterrupt()
+        // A group that fails on each node in turn has no working master to protect.
+        && (mayRestartForRepair() || HealthChecks.isUnconfirmed(group, master.peer()))
+        && standbysStayDown(late)) {
       record.withoutStandby.add(group);
       restartInPlace(master);
     } else if (late) {

@@ -31,6 +31,9 @@ final class HealthChecks {
   /** A master that reports a new problem serves its clients badly, so it gets less time. */
   private static final Duration IMPAIRED_MASTER = Duration.ofSeconds(15);
 
+  /** A service whose checks are further apart does not hold up a roll-out for longer. */
+  private static final Duration NEXT_CHECK = Duration.ofSeconds(30);
+
   /** A node is checked again when it is promoted: some services run only then. */
   private record Subject(GroupName group, NodeId node, Epoch held) {}
 
@@ -125,6 +128,11 @@ final class HealthChecks {
         .findFirst();
   }
 
+  /** Whether only the next check will tell that a service of this node works. */
+  static boolean isUnconfirmed(GroupName group, Peer peer) {
+    return services(peer, group).anyMatch(ServiceReport::unconfirmed);
+  }
+
   private static Stream<ServiceReport> services(Peer peer, GroupName group) {
     GroupReport report = peer.group(group);
     return report == null ? Stream.empty() : report.services().stream();
@@ -182,7 +190,11 @@ final class HealthChecks {
       timer.healthySince = timer.healthySince == null ? now : timer.healthySince;
       timer.passed |= now.since(timer.healthySince).compareTo(options.settle()) >= 0;
       boolean watched = !holds || watch.passes(group, peer.id(), state.epoch(), now);
-      return new Result(true, timer.passed && watched, null);
+      boolean confirmed =
+          options.settle().isZero()
+              || !isUnconfirmed(group, peer)
+              || now.since(timer.healthySince).compareTo(NEXT_CHECK) >= 0;
+      return new Result(true, timer.passed && watched && confirmed, null);
     }
     boolean working = health.state() == GroupHealth.State.WORKING;
     // Suspensions are not the change's fault, and must not keep the roll-out from ending.

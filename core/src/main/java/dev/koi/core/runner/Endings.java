@@ -136,7 +136,8 @@ final class Endings {
     }
     ServiceRun promoted = service.with(new Phase.Promoted());
     // Until a check has found the running unit in its slice, a short disturbance would end it.
-    return SuspensionRole.of(service.spec()) == SuspensionRole.DECLARED_UNIT
+    // A roll-out waits for the check after that.
+    return service.isUnit()
         ? promoted.with(new ServiceRun.Health(service.health().answer(), turn.now))
         : promoted;
   }

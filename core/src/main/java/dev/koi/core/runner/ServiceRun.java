@@ -4,6 +4,8 @@ import dev.koi.core.message.Action;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.service.ServiceRole;
+import dev.koi.core.service.ServiceType;
 import dev.koi.core.time.Moment;
 import java.util.Collections;
 import java.util.Set;
@@ -52,7 +54,8 @@ record ServiceRun(
    *
    * @param due when it is asked again; null: at once
    * @param failures checks in a row that failed, fewer than {@code fall}
-   * @param passes checks in a row that passed while it was not ready, fewer than {@code rise}
+   * @param passes checks in a row that passed while it was not ready, fewer than {@code rise}; of a unit
+   *     that is ready, those since it began, up to {@link #CONFIRMING_PASSES}
    * @param postponed how often a suspension or a pause has put off its check since one last counted
    */
   record Health(Phase.Answer answer, @Nullable Moment due, int failures, int passes, int postponed) {
@@ -64,6 +67,9 @@ record ServiceRun(
     Health(Phase.Answer answer, @Nullable Moment due) {
       this(answer, due, 0, 0);
     }
+
+    /** The first check of a unit comes at once, when even a program that cannot work still runs. */
+    static final int CONFIRMING_PASSES = 2;
 
     static final Health UNKNOWN = new Health(Phase.Answer.UNKNOWN, null);
     static final Health RESTED = new Health(Phase.Answer.RESTED, null);
@@ -157,7 +163,19 @@ record ServiceRun(
     boolean doubtful = promotion != null && promotion.doubtful();
     String cause = message == null ? "" : ": " + message;
     String shown = doubtful ? "may still be promoted" + cause : message;
-    return new ServiceReport(name(), phase.shown(), action, failed, shown);
+    return new ServiceReport(name(), phase.shown(), action, failed, shown, null, isUnconfirmed());
+  }
+
+  boolean isUnit() {
+    return spec.options().type() instanceof ServiceType.Systemd;
+  }
+
+  private boolean isUnconfirmed() {
+    TypeAdapter adapter = spec.setup().adapter();
+    boolean onlyOnMaster = adapter != null && adapter.role() == ServiceRole.MASTER;
+    boolean runsHere = onlyOnMaster ? phase instanceof Phase.Promoted : phase.isUp();
+    boolean isNew = isUnit() && health.passes() < Health.CONFIRMING_PASSES;
+    return runsHere && !ranksOnly() && (isNew || health.failures() > 0);
   }
 
   /** Other settings may add an archive (SAFETY S3). */

@@ -109,7 +109,9 @@ final class StatusRule {
       turn.say(new RunnerReason.Promotable(service.name()));
     }
     ServiceRun settled = answer == Phase.Answer.MASTER ? service : service.with(StartBackoff.NONE);
-    return settled.with(new ServiceRun.Health(answer, nextCheck(turn, service)));
+    boolean confirms = answer == Phase.Answer.READY && service.isUnit();
+    int passes = confirms ? Math.min(service.health().passes() + 1, ServiceRun.Health.CONFIRMING_PASSES) : 0;
+    return settled.with(new ServiceRun.Health(answer, nextCheck(turn, service), 0, passes));
   }
 
   private static ServiceRun master(Turn turn, ServiceRun service) {

@@ -46,6 +46,8 @@ final class PlayedNode {
     WORKING,
     /** Its status script runs. */
     CHECKING,
+    /** Only its next check will tell whether web works. */
+    UNCONFIRMED,
     IMPAIRED,
     /** It is not ready, and names a problem. */
     BROKEN,
@@ -188,6 +190,7 @@ final class PlayedNode {
           case UNREADY, WORKING, BROKEN, RECOVERING -> NodeState.LIVE;
           case HEALTHY,
               CHECKING,
+              UNCONFIRMED,
               IMPAIRED,
               NOTICE,
               MISSING,
@@ -212,7 +215,9 @@ final class PlayedNode {
             Map.of(Condition.WORKING, Action.START, Condition.CHECKING, Action.STATUS)
                 .get(condition),
             condition == Condition.FAILED,
-            condition == Condition.FAILED ? "start exited with 1" : null);
+            condition == Condition.FAILED ? "start exited with 1" : null,
+            null,
+            condition == Condition.UNCONFIRMED);
     RankingCheck.Result result =
         Map.of(
                 Condition.RANKED, RankingCheck.Result.PASSING,

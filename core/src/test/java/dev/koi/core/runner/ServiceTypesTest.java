@@ -51,6 +51,7 @@ class ServiceTypesTest {
     for (int code : List.of(1, 0, 1)) {
       check(code);
       assertThat(stage.state.ready()).isTrue();
+      assertThat(isUnconfirmed()).isEqualTo(code == 1);
     }
     check(1);
     assertThat(stage.state.failed()).isTrue();
@@ -90,10 +91,29 @@ class ServiceTypesTest {
     assertThat(stage.state.leftovers()).isEmpty();
     go(MASTER);
     assertThat(end(0)).startsWith("service stop");
+    end(90);
     go(new Goal.Up());
     assertThat(end(0)).isEqualTo("service exit 0");
     assertThat(end(92)).isEqualTo("service exit 92");
     assertThat(end(0)).startsWith("service start");
+  }
+
+  @Test
+  void aUnitIsConfirmedByItsSecondCheckOnTheMaster() {
+    find(spec(options(new ServiceType.Systemd("a.service"), null)));
+    end(91);
+    check(91);
+    assertThat(isUnconfirmed()).as("it does not run on a standby").isFalse();
+    go(MASTER);
+    end(0);
+    end(90);
+    assertThat(isUnconfirmed()).isTrue();
+    check(90);
+    assertThat(isUnconfirmed()).isFalse();
+  }
+
+  private boolean isUnconfirmed() {
+    return stage.state.report().getFirst().unconfirmed();
   }
 
   @Test

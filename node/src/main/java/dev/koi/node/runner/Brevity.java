@@ -126,6 +126,6 @@ final class Brevity {
   }
 
   private static ServiceReport with(ServiceReport s, @Nullable String message) {
-    return new ServiceReport(s.name(), s.state(), s.action(), s.failed(), message, s.ranking());
+    return new ServiceReport(s.name(), s.state(), s.action(), s.failed(), message, s.ranking(), s.unconfirmed());
   }
 }

@@ -316,6 +316,7 @@ final class Reader {
         p.hasAction() ? Words.action(p.getAction()) : null,
         p.getFailed(),
         p.hasMessage() ? p.getMessage() : null,
-        p.hasRanking() ? RankingFields.read(p.getRanking()) : null);
+        p.hasRanking() ? RankingFields.read(p.getRanking()) : null,
+        p.getUnconfirmed());
   }
 }

@@ -364,7 +364,8 @@ final class Writer {
         Proto.ServiceReport.newBuilder()
             .setName(service.name().text())
             .setState(Words.serviceState(service.state()))
-            .setFailed(service.failed());
+            .setFailed(service.failed())
+            .setUnconfirmed(service.unconfirmed());
     if (service.action() != null) {
       b.setAction(Words.action(service.action()));
     }

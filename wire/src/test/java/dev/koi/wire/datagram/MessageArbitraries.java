@@ -221,7 +221,8 @@ final class MessageArbitraries {
                 TEXTS.injectNull(0.3),
                 combine(Arbitraries.of(RankingCheck.Result.class), DURATIONS)
                     .as(RankingCheck::new)
-                    .injectNull(0.5))
+                    .injectNull(0.5),
+                EITHER)
             .as(ServiceReport::new);
     return combine(
             GROUPS,
