@@ -170,6 +170,10 @@ final class Placement {
         && healthy.stream().anyMatch(r -> isUnusable(group, r.peer()))) {
       return Preference.USABLE;
     }
+    if (!best.peer().health().unsteady()
+        && healthy.stream().anyMatch(r -> r.peer().health().unsteady())) {
+      return Preference.STEADY;
+    }
     List<Ranked> equal = healthy.stream().filter(r -> r.checks() == best.checks()).toList();
     if ((equal.size() == 1 && healthy.size() > 1)
         || healthy.stream().anyMatch(r -> r.preference() < best.preference())) {

@@ -156,6 +156,8 @@ public sealed interface ElectorReason extends Reason {
     FEWEST_FAILING_CHECKS,
     /** Another ready runner has a problem that would keep clients from using it. */
     USABLE,
+    /** Another ready runner keeps losing its leader. */
+    STEADY,
     /** It failed lately, but nobody else is left. */
     NOBODY_ELSE,
     /** It did not take what it was granted last, or did not begin, but nobody else is left. */

@@ -276,6 +276,7 @@ public final class English {
       case APART -> "ready, and master of no group that apart_from separates from it";
       case FEWEST_MASTERS -> "ready, and master of the fewest groups";
       case USABLE -> "ready, and clients could not use another node that is";
+      case STEADY -> "ready, and another ready node keeps losing its leader";
       case FEWEST_FAILING_CHECKS -> "ready, and best by the ranking checks";
       case NOBODY_ELSE -> "it failed recently, but is the only candidate";
       case NOBODY_TAKES -> "it did not take its last grant, but is the only candidate";

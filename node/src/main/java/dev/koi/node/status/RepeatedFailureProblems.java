@@ -97,8 +97,7 @@ record RepeatedFailureProblems(
                     ? ""
                     : " since revision %d (%s)".formatted(suspect.number(), suspect.summary()),
                 found.failures().getFirst().why());
-    String next =
-        "remove the cause, which `koi failovers 3 --group %s` shows".formatted(found.group());
+    String next = "remove the cause, which `koi failures %s` shows".formatted(found.group());
     // Going back to the empty definition would remove services that have been serving.
     if (wayBack != null && wayBack.pieces() > 0) {
       next =
