@@ -126,6 +126,7 @@ final class Brevity {
   }
 
   private static ServiceReport with(ServiceReport s, @Nullable String message) {
-    return new ServiceReport(s.name(), s.state(), s.action(), s.failed(), message, s.ranking(), s.unconfirmed());
+    return new ServiceReport(
+        s.name(), s.state(), s.action(), s.failed(), message, s.ranking(), s.unconfirmed());
   }
 }
