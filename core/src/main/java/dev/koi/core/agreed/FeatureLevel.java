@@ -132,6 +132,9 @@ public final class FeatureLevel {
   /** Rounds of patching, and the permit to be away. */
   public static final int PATCHING = 7;
 
+  /** A roll-out waits for a service's next check where the report says that it is needed. */
+  public static final int CONFIRMED_STARTS = 7;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 7;
 

@@ -463,7 +463,7 @@ final class GroupRollout {
       record.move(turn, group, master, successor);
     } else if (options.mayInterrupt()
         // A group that fails on each node in turn has no working master to protect.
-        && (mayRestartForRepair() || HealthChecks.isUnconfirmed(group, master.peer()))
+        && (mayRestartForRepair() || HealthChecks.isUnconfirmed(turn.at, group, master.peer()))
         && standbysStayDown(late)) {
       record.withoutStandby.add(group);
       restartInPlace(master);

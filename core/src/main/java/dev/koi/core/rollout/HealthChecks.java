@@ -1,5 +1,6 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.elector.Situation;
 import dev.koi.core.heard.Peer;
@@ -129,8 +130,9 @@ final class HealthChecks {
   }
 
   /** Whether only the next check will tell that a service of this node works. */
-  static boolean isUnconfirmed(GroupName group, Peer peer) {
-    return services(peer, group).anyMatch(ServiceReport::unconfirmed);
+  static boolean isUnconfirmed(Situation at, GroupName group, Peer peer) {
+    return at.agreed().level() >= FeatureLevel.CONFIRMED_STARTS
+        && services(peer, group).anyMatch(ServiceReport::unconfirmed);
   }
 
   private static Stream<ServiceReport> services(Peer peer, GroupName group) {
@@ -192,7 +194,7 @@ final class HealthChecks {
       boolean watched = !holds || watch.passes(group, peer.id(), state.epoch(), now);
       boolean confirmed =
           options.settle().isZero()
-              || !isUnconfirmed(group, peer)
+              || !isUnconfirmed(at, group, peer)
               || now.since(timer.healthySince).compareTo(NEXT_CHECK) >= 0;
       return new Result(true, timer.passed && watched && confirmed, null);
     }
