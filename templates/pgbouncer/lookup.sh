@@ -156,18 +156,49 @@ find_master() {
   return 1
 }
 
+is_own_host() {
+  local address own
+  own=" $(hostname -I) "
+  while read -r address _; do
+    [[ $address == 127.* || $own == *" $address "* ]] && return 0
+  done < <(timeout 2 getent ahosts "$1")
+  return 1
+}
+
+has_server_connections() {
+  local rows
+  rows=$(console -c 'SHOW SERVERS') || return 0
+  grep -v '|new|' <<<"$rows" | grep -q '^S|'
+}
+
+# leads_to_master HOST: whether the pooler of that machine does.
+leads_to_master() {
+  # shellcheck disable=SC2016 # the inner shell expands them
+  KOI_TIMEOUT_MS=2000 timeout 2 bash -c '. ./common.sh && . ./koi-pooler-probe.sh && probe_pooler "$@"' \
+    bash "$PSQL" "$1" "$POOLER_PORT" &>/dev/null
+}
+
+# Whether the path to the master is broken for this pooler, and not for one beside another server.
+is_alone_without_master() {
+  local server
+  [[ -n $current ]] && ! has_server_connections && ! accepts_connections "${servers[current]}" || return 1
+  for server in "${servers[@]}"; do
+    if [[ $server != "${servers[current]}" ]] && ! is_own_host "$server" && leads_to_master "$server"; then
+      ! find_master # it may have returned, or been replaced, meanwhile
+      return
+    fi
+  done
+  return 1
+}
+
 # Whether the database's pooler_nodes, in `answer`, has an address of this machine with this port.
 is_listed() {
-  local entries entry port address own
-  own=" $(hostname -I) "
+  local entries entry port
   read -r -a entries <<<"$(part poolers | tr , ' ')"
   for entry in "${entries[@]}"; do
     port=6432
     [[ $entry =~ ^(.*):([0-9]+)$ ]] && entry=${BASH_REMATCH[1]} port=${BASH_REMATCH[2]}
-    [[ $port == "$POOLER_PORT" ]] || continue
-    while read -r address _; do
-      [[ $address == 127.* || $own == *" $address "* ]] && return 0
-    done < <(timeout 2 getent ahosts "${entry//[][]/}")
+    [[ $port == "$POOLER_PORT" ]] && is_own_host "${entry//[][]/}" && return 0
   done
   return 1
 }

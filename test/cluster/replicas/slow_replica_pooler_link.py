@@ -59,6 +59,30 @@ class PoolerLinkTest(ReplicaCase):
         site[name].start()
         self.await_replicating()
 
+    def test_a_pooler_that_alone_cannot_reach_the_master_lets_clients_go_to_the_next(self) -> None:
+        address = dict(zip(self.names, NODES.split(","), strict=True))
+        master, (apart, other) = address[self.primary], self.standbys
+        self.await_served(master, *address.values())
+        unaffected = self.enterContext(self.connect(address[other]))
+        self.site.network.part(apart, self.primary, "lan")
+        self.await_served(master, f"{address[apart]},{address[other]}")
+        self.await_problem("PgBouncer finds no master")
+
+        self.site.network.heal()
+        self.await_served(master, address[apart])
+        self.await_no_problem("PgBouncer")
+        self.assertEqual([[master]], unaffected.query(WHERE))
+
+        # It stays open while it has connections to the master, though it gets no new ones.
+        client = self.enterContext(self.connect(address[apart]))
+        client.query("BEGIN")
+        rules = "add table inet t; add chain inet t c { type filter hook input priority 0; };"
+        rule = f"add rule inet t c ip saddr {address[apart]} tcp dport 5432 tcp flags syn drop"
+        self.site.execute(self.primary, "nft", f"{rules} {rule}")
+        self.await_problem("PgBouncer finds no master")
+        client.query("COMMIT")
+        self.site.execute(self.primary, "nft", "delete table inet t")
+
     def test_a_replacement_with_a_new_address_becomes_master_without_an_edit(self) -> None:
         address = dict(zip(self.names, NODES.split(","), strict=True))
         replaced, other = self.standbys
