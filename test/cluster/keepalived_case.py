@@ -206,10 +206,12 @@ class KeepalivedCase(LifecycleCase, TemplateCase):
         on_standby, on_master, on_backup = blocks("how-to/from-keepalived.md", "Go back")
         with self.one_gap():
             self.type_on("b", on_standby)
+            # The last threads of a process end a moment after its first.
+            self.eventually(self.site["b"].ended, "koinode ends on b")
             self.await_state("b", "STOP")
             self.type_on("a", on_master)
+            self.eventually(self.site["a"].ended, "koinode ends on a")
             self.await_served_by("a")
             self.type_on("b", on_backup)
             self.await_state("b", "BACKUP")
         self.await_state("a", "MASTER")
-        self.assertTrue(self.site["a"].ended() and self.site["b"].ended())
