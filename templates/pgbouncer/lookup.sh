@@ -19,6 +19,7 @@ read_current() {
   local index
   tables=$(console -c 'SHOW DATABASES' -c 'SHOW LISTS' -c 'SHOW CONFIG') || {
     [[ $? == 2 || $? == 124 ]] || not_started "$tables" # psql has not tried to connect
+    ! is_waiting || return 0 # a lookup has just closed the port
     ! server_runs || require_socket "$STATE_FOLDER/.s.PGSQL.$POOLER_PORT"
     fail "PgBouncer does not answer on its console. $tables"
   }
@@ -168,7 +169,18 @@ is_own_host() {
 has_server_connections() {
   local rows
   rows=$(console -c 'SHOW SERVERS') || return 0
-  grep -v '|new|' <<<"$rows" | grep -q '^S|'
+  grep -Eq '^S\|.*\|(active|idle|used|tested|being_canceled)\|' <<<"$rows"
+}
+
+# Whether somebody has given PAUSE or DISABLE, which a new process would not know.
+is_held() {
+  console -c 'SHOW DATABASES' -c 'SHOW STATE' | grep -Eq '^paused\|yes$|(\|[^|]*){8}\|(1\|[01]|0\|1)$'
+}
+
+# Whether it is certain that clients reach no master, after find_master has failed.
+serves_nobody() {
+  [[ "; $cause" == *"; ${servers[current]}: server is in hot standby mode"* ]] ||
+    { ! accepts_connections "${servers[current]}" && ! has_server_connections; }
 }
 
 # leads_to_master HOST: whether the pooler of that machine does.
@@ -181,10 +193,13 @@ leads_to_master() {
 # Whether the path to the master is broken for this pooler, and not for one beside another server.
 is_alone_without_master() {
   local server
-  [[ -n $current ]] && ! has_server_connections && ! accepts_connections "${servers[current]}" || return 1
+  [[ -n $current ]] && serves_nobody && ! is_held || return 1
   for server in "${servers[@]}"; do
-    if [[ $server != "${servers[current]}" ]] && ! is_own_host "$server" && leads_to_master "$server"; then
-      ! find_master # it may have returned, or been replaced, meanwhile
+    if ! is_own_host "$server" && leads_to_master "$server"; then
+      # The master may have returned meanwhile, or its successor may have directed this pooler.
+      find_master && return 1
+      read_current
+      [[ -n $current ]] && serves_nobody
       return
     fi
   done

@@ -64,9 +64,11 @@ class PoolerLinkTest(ReplicaCase):
         master, (apart, other) = address[self.primary], self.standbys
         self.await_served(master, *address.values())
         unaffected = self.enterContext(self.connect(address[other]))
+        self.site.execute(other, "koi", "move", "pool", apart)
         self.site.network.part(apart, self.primary, "lan")
         self.await_served(master, f"{address[apart]},{address[other]}")
         self.await_problem("PgBouncer finds no master")
+        self.eventually(lambda: self.group("pool")["master"] in (self.primary, other), "its group moves", 60)
 
         self.site.network.heal()
         self.await_served(master, address[apart])
@@ -82,6 +84,15 @@ class PoolerLinkTest(ReplicaCase):
         self.await_problem("PgBouncer finds no master")
         client.query("COMMIT")
         self.site.execute(self.primary, "nft", "delete table inet t")
+
+        # The master moves to a node that this pooler cannot reach, so it would lead to a standby.
+        self.await_replicating()
+        self.site.network.part(apart, other, "lan")
+        move = ("koi", "move", "default", other, "--force")
+        self.eventually(lambda: self.site[other].run(*move).returncode == 0, "the move is accepted", 60)
+        self.await_served(address[other], f"{address[apart]},{master}")
+        self.site.network.heal()
+        self.await_served(address[other], address[apart])
 
     def test_a_replacement_with_a_new_address_becomes_master_without_an_edit(self) -> None:
         address = dict(zip(self.names, NODES.split(","), strict=True))
