@@ -13,6 +13,8 @@ from slow_manual_restores import LOST, START, as_superuser, copy, without_termin
 ALONE = True
 PAGE = "how-to/application.md"
 BACKUPS = "database news  stanza main  secret pgbackrest.conf { }"
+# By default, Miniflux closes each connection after 5 minutes, and all idle ones but one.
+POOL = r"RUN_MIGRATIONS=1\nDATABASE_MIN_CONNS=20\nDATABASE_CONNECTION_LIFETIME=60"
 REPOSITORY = "printf '[global]\\nrepo1-path=/mnt/backups\\nrepo1-retention-full=2\\n' >pgbackrest.conf"
 
 
@@ -25,7 +27,9 @@ class ApplicationTest(PostgresqlCase):
         a, _, _ = self.new_machines("abc")
         self.page(START).until("## 3.")
         a.run(REPOSITORY)
-        page = self.page(PAGE, edit=lambda text: text.replace("database news", BACKUPS))
+        page = self.page(
+            PAGE, edit=lambda text: text.replace("database news", BACKUPS).replace("RUN_MIGRATIONS=1", POOL)
+        )
         page.until("## Replace the password")
         self.assertNotEqual(self.master("default"), self.master("web"))
         first = self.url()
