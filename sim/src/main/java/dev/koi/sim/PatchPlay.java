@@ -321,6 +321,9 @@ final class PatchPlay implements Play {
   private void mend() {
     for (SimNode node : stage.nodes()) {
       if (!SimUpdater.of(node).isRebooting()) {
+        if (node.ledger().isSpoilt()) {
+          node.killDaemon(); // only a start brings it back into the store
+        }
         stage.start(node);
       }
     }

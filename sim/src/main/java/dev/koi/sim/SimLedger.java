@@ -52,6 +52,11 @@ final class SimLedger {
     return new Door(life, found, draft);
   }
 
+  /** Whether the journal has failed, and the daemon has not been started since. */
+  boolean isSpoilt() {
+    return spoilt;
+  }
+
   void lose() {
     spoilt = true;
   }
