@@ -270,7 +270,7 @@ public final class Links {
       }
       wakeFor(caller.assembler);
     }
-    return List.copyOf(out);
+    return out;
   }
 
   /** Looks at every route and peer; returns when the next probe is due. */

@@ -60,7 +60,7 @@ final class Brevity {
       Finding omitted = ProblemKind.PROBLEMS_OMITTED.of(text, "see the log there");
       kept.add(new ServiceProblem(all.get(MAX_PROBLEMS).impact(), omitted));
     }
-    return List.copyOf(kept);
+    return kept;
   }
 
   private static String truncate(String text, int maxBytes) {
