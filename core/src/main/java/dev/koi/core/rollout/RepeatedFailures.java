@@ -9,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -67,8 +68,9 @@ public record RepeatedFailures(
         return;
       }
       Duration quiet = quiet(all, memory);
-      List<Failover> failures = sinceQuiet(all, quiet);
-      if (apart(failures.getFirst().began(), now).compareTo(quiet) < 0) {
+      List<Failover> failures = withoutSingle(sinceQuiet(all, quiet), log);
+      if (failures.size() >= MIN_FAILURES
+          && apart(failures.getFirst().began(), now).compareTo(quiet) < 0) {
         Revision suspect = suspect(failures, log);
         found.add(new RepeatedFailures(group, failures, quiet, suspect, wayBack(suspect, log)));
       }
@@ -97,6 +99,25 @@ public record RepeatedFailures(
       end++;
     }
     return failures.subList(0, end);
+  }
+
+  /** A revision's only failure may have had any cause, so a series does not begin with it. */
+  private static List<Failover> withoutSingle(List<Failover> failures, DefinitionLog log) {
+    int end = failures.size();
+    while (end > 1
+        && !Objects.equals(
+            revisionAt(failures.get(end - 1), log), revisionAt(failures.get(end - 2), log))) {
+      end--;
+    }
+    return failures.subList(0, end);
+  }
+
+  private static @Nullable Revision revisionAt(Failover failure, DefinitionLog log) {
+    long millis = failure.began().toEpochMilli();
+    return log.revisions().stream()
+        .filter(each -> each.timeMillis() <= millis)
+        .findFirst()
+        .orElse(null);
   }
 
   /** In either order, so that a clock that was set back does not prolong the problem by as much. */
@@ -144,11 +165,7 @@ public record RepeatedFailures(
   private static @Nullable Revision suspect(List<Failover> failures, DefinitionLog log) {
     for (Failover failure : failures.reversed()) {
       long millis = failure.began().toEpochMilli();
-      Revision before =
-          log.revisions().stream()
-              .filter(each -> each.timeMillis() <= millis)
-              .findFirst()
-              .orElse(null);
+      Revision before = revisionAt(failure, log);
       if (before == null || millis - before.timeMillis() > SUSPECTED_FOR.toMillis()) {
         return null;
       }

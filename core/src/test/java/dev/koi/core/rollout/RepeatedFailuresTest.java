@@ -115,6 +115,16 @@ class RepeatedFailuresTest {
   }
 
   @Test
+  void aSingleFailureDoesNotBlameItsRevision() {
+    apply("good", 0);
+    crash(30);
+    apply("bad", 50);
+    crash(70, 82, 94);
+    assertThat(at(95).getFirst().failures()).hasSize(3);
+    assertThat(at(95).getFirst().suspect().bundle()).isEqualTo("bad");
+  }
+
+  @Test
   void onceItHasEndedItNeedsThreeNewFailures() {
     crash(10, 15, 20, 25, 900);
     assertThat(at(901)).isEmpty();
