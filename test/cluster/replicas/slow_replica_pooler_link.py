@@ -67,7 +67,7 @@ class PoolerLinkTest(ReplicaCase):
         self.site.execute(other, "koi", "move", "pool", apart)
         self.site.network.part(apart, self.primary, "lan")
         self.await_served(master, f"{address[apart]},{address[other]}")
-        self.await_problem("PgBouncer finds no master")
+        self.await_problem("PgBouncer finds no master, so its port is closed")
         self.eventually(lambda: self.group("pool")["master"] in (self.primary, other), "its group moves", 60)
 
         self.site.network.heal()
