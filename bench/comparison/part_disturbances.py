@@ -97,7 +97,7 @@ class Trial:
                 self.cut_port(site, with_host_list=number == 0)
         if not isinstance(site, PlainSite):
             start_client(site)
-            for _ in range(options.failover_rounds if isinstance(site, KoiSite) else 1):
+            for _ in range(options.failover_rounds):
                 self.record("default failover", lose_node(site))
 
 
