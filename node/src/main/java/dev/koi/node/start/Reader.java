@@ -38,6 +38,11 @@ final class Reader {
   /** Applied to each reading without mistakes; it may change or refuse it. */
   private final Function<Reread.Fresh, Reread> restriction;
 
+  /** Stretching a password is slow on purpose, and the start check reads it again and again. */
+  private record Stretched(String password, int cluster, KeyRing keys) {}
+
+  private volatile @Nullable Stretched stretched;
+
   Reader(Options options) {
     this(options, fresh -> fresh);
   }
@@ -58,7 +63,9 @@ final class Reader {
 
   /** One that only reads, and so may be used from any thread. */
   Reader unrestricted() {
-    return new Reader(options, files, fresh -> fresh);
+    Reader other = new Reader(options, files, fresh -> fresh);
+    other.stretched = stretched;
+    return other;
   }
 
   /** For a node that starts: a group that breaks a rule is left out, with a warning. */
@@ -136,11 +143,24 @@ final class Reader {
       }
     }
     try {
-      KeyRing keys = ClusterKey.ring(configuration.cluster());
+      KeyRing keys = keys(configuration.cluster(), starting);
       return restriction.apply(new Reread.Fresh(configuration, stated, name, keys, warnings));
     } catch (IOException e) {
       return new Reread.Mistakes(append(lines, "cluster.keyfile: " + Words.of(e)));
     }
+  }
+
+  private KeyRing keys(Configuration.Cluster cluster, boolean starting) throws IOException {
+    String password = cluster.password();
+    if (!starting || password == null || cluster.keyfile() != null) {
+      return ClusterKey.ring(cluster);
+    }
+    Stretched last = stretched;
+    if (last == null || last.cluster() != cluster.id() || !last.password().equals(password)) {
+      last = new Stretched(password, cluster.id(), ClusterKey.ring(cluster));
+      stretched = last;
+    }
+    return last.keys();
   }
 
   private Loaded load(boolean starting, @Nullable NodeName otherwise) {
