@@ -31,7 +31,8 @@ class ReaderTest {
   void theStartCheckStretchesOnlyANewPassword() throws IOException {
     List<Path> files = List.of(write("the first password"));
     Set<Options.Log> log = Set.of(Options.Log.CONSOLE);
-    Reader reader = new Reader(new Options(files, new NodeName("a"), log, null, true, false, false));
+    Reader reader =
+        new Reader(new Options(files, new NodeName("a"), log, null, true, false, false));
     KeyRing atStart = keys(reader);
     Reader check = reader.unrestricted();
     assertThat(keys(check)).isSameAs(atStart);
