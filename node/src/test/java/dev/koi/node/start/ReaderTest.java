@@ -17,8 +17,8 @@ class ReaderTest {
   @TempDir Path folder;
 
   private Path write(String password) throws IOException {
-    String text = "cluster {\n  password \"%s\"\n  transport \"127.0.0.1\"\n}\n";
-    return Files.writeString(folder.resolve("koi.conf"), text.formatted(password));
+    String text = "cluster {\n  password \"" + password + "\"\n  transport \"127.0.0.1\"\n}\n";
+    return Files.writeString(folder.resolve("koi.conf"), text);
   }
 
   private static KeyRing keys(Reader reader) {
