@@ -11,6 +11,7 @@ SERVICE = "[Service]\nExecStartPre=test -e /etc/%N.conf\nExecStart=sleep infinit
 UNITS = {
     "crm.service": SERVICE,
     "mail.service": SERVICE,
+    "late.service": "[Service]\nExecStart=sh -c 'sleep 8; exit 1'\n",
     "invoices.service": "[Service]\nType=oneshot\nExecStart=sh -c 'echo run >>/run/ran/invoices'\n",
     "invoices.timer": "[Timer]\nOnCalendar=yearly\nAccuracySec=1ms\nPersistent=true\n",
 }
@@ -37,6 +38,20 @@ class TakeoverTest(BlocksCase):
         self.check_first_master(a, b)
         self.check_existing_master(a, b, c)
         self.check_timer(a, b, c)
+
+    def test_another_unit_that_crashes_after_its_first_checks_is_taken_back(self) -> None:
+        a, b = (self.new_node(name, debian.minimal_root(13), debian.deb()) for name in "ab")
+        for machine in (a, b):
+            for name, text in UNITS.items():
+                write(machine, f"/etc/systemd/system/{name}", text)
+            machine.run("touch /etc/crm.conf /etc/mail.conf")
+        self.form_cluster(a, b)
+        self.apply(a, jobs(CRM))
+        self.fail_to_apply(a, jobs(CRM.replace("crm.service", "late.service")))
+        eventually(lambda: self.running("crm"), "the former unit runs again")
+        write(a, "/root/cluster.conf", jobs(CRM.replace("crm.service", "mail.service")))
+        self.assertIn("is watched on its master for 30 s", a.run("koi apply cluster.conf --yes"))
+        self.assertEqual((0, 1), (len(self.running("crm")), len(self.running("mail"))))
 
     def running(self, unit: str) -> str:
         return "".join(m.name for m in self.machines.values() if succeeds(m, f"systemctl is-active {unit}"))

@@ -30,6 +30,7 @@ import dev.koi.services.definition.DefinitionCipher;
 import dev.koi.services.definition.DefinitionDiff;
 import dev.koi.services.definition.DefinitionEdits;
 import dev.koi.services.definition.DefinitionParser;
+import dev.koi.services.definition.NewPrograms;
 import dev.koi.services.definition.PinnedValues;
 import dev.koi.services.template.TemplateCheck;
 import dev.koi.services.template.TemplateException;
@@ -523,16 +524,16 @@ public final class DefinitionChange {
     return DefinitionDiff.between(current, client.cipher().hide(wanted));
   }
 
-  /** Announces the watch of the new images; null if there is none. */
+  /** Announces the watch of the new images and units; null if there is none. */
   private RolloutOptions.@Nullable Watch watch(Definition current, Definition wanted)
       throws Refused {
-    SortedSet<GroupName> groups = PinnedValues.groupsWithNewValue(wanted, current);
+    SortedSet<GroupName> groups = NewPrograms.groups(wanted, current);
     long millis = RolloutFlags.watchMillis(options);
     if (groups.isEmpty() || millis == 0 || client.featureLevel() < FeatureLevel.WATCHED_ROLLOUTS) {
       return null;
     }
     report.say(
-        "The new image of %s is watched on its master for %d s (--settle)."
+        "The new version of %s is watched on its master for %d s (--settle)."
             .formatted(
                 String.join(", ", groups.stream().map(GroupName::text).toList()),
                 Math.ceilDiv(millis, 1000)));
@@ -583,7 +584,7 @@ public final class DefinitionChange {
             null,
             summary,
             conversion,
-            // The image of a rollback has run before.
+            // The program of a rollback has run before.
             rolloutOptions().watching(origin < 0 ? watch(current, wanted) : null),
             consent());
     if (current.hasNewDefaults() && !wanted.hasNewDefaults()) {

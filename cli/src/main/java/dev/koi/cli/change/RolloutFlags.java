@@ -33,7 +33,7 @@ public final class RolloutFlags {
       time(
           "--settle",
           "How long each node must stay healthy before the next is changed (default: 2s, and 30s"
-              + " for the first master with a new image).");
+              + " for the first master with a new image or another unit).");
 
   private static final OptionDefinition READY =
       time(
@@ -102,7 +102,7 @@ public final class RolloutFlags {
     return of(options, RolloutOptions.DEFAULT.readyMillis());
   }
 
-  /** How long a new image is watched on its master. */
+  /** How long a new image or another unit is watched on its master. */
   static long watchMillis(Options options) {
     return millis(options, SETTLE, WATCH_MILLIS);
   }

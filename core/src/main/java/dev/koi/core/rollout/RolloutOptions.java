@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *     a local one; usually null
  * @param attended true if a person answers the questions, and else null. Only a person can agree to
  *     restarting a master whose standbys do not work: scripts with {@code --yes} rely on a refusal
- * @param watch null unless the revision has a new image
+ * @param watch null unless the revision has a new image or another unit
  * @param takeover set by the leader; null unless the change takes over running units
  */
 public record RolloutOptions(

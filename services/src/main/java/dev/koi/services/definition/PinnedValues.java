@@ -2,7 +2,6 @@ package dev.koi.services.definition;
 
 import dev.koi.config.info.Entries;
 import dev.koi.config.info.Entry;
-import dev.koi.core.name.GroupName;
 import dev.koi.services.template.Template;
 import dev.koi.services.template.TemplateCatalog;
 import dev.koi.services.template.TemplateException;
@@ -11,8 +10,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.SortedSet;
-import java.util.TreeSet;
 
 /**
  * Completes values whose meaning can change, such as an image's tag, to {@code VALUE@PIN}. The
@@ -66,33 +63,8 @@ public final class PinnedValues {
         .anyMatch(key -> !Entries.text(key).contains("@"));
   }
 
-  /** The groups in which {@code wanted} has a pinned value that its service lacked before. */
-  public static SortedSet<GroupName> groupsWithNewValue(Definition wanted, Definition current) {
-    Map<String, List<String>> known = new HashMap<>();
-    current.forEachService(
-        (group, service) -> known.put(group + "/" + service.value(), values(service)));
-    SortedSet<GroupName> groups = new TreeSet<>();
-    wanted.forEachService((group, service) -> {
-      if (!known
-          .getOrDefault(group + "/" + service.value(), List.of())
-          .containsAll(values(service))) {
-        groups.add(group);
-      }
-    });
-    return groups;
-  }
-
-  private static List<String> values(Entry service) {
-    String template = Entries.find(service.children(), DefinitionTree.TEMPLATE);
-    Map<String, String> pinned =
-        template == null ? Map.of() : TemplateCatalog.pinnedVariables(template);
-    return keys(service).stream()
-        .filter(key -> !key.section() && pinned.containsKey(key.key()))
-        .map(Entries::text)
-        .toList();
-  }
-
-  private static List<Entry> keys(Entry service) {
+  /** The keys of a service, with those for single nodes. */
+  static List<Entry> keys(Entry service) {
     List<Entry> keys = new ArrayList<>(service.children());
     keys.addAll(Entries.inside(service.children(), DefinitionTree.NODE));
     return keys;

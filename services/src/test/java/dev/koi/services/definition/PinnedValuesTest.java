@@ -3,9 +3,7 @@ package dev.koi.services.definition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.koi.core.name.GroupName;
 import dev.koi.services.template.TemplateException;
-import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class PinnedValuesTest {
@@ -15,18 +13,6 @@ class PinnedValuesTest {
   private static Definition container(String keys) {
     String text = "service app {\ntemplate container\n" + keys + "\n}\n";
     return DefinitionParser.parse("cluster.conf", text).definition();
-  }
-
-  @Test
-  void onlyAnotherImageIsANewValue() {
-    Definition current = container("image app:1@old");
-    for (String keys : List.of("image app:1@new", "image app:1@old node b { image app:2@x }")) {
-      assertThat(PinnedValues.groupsWithNewValue(container(keys), current))
-          .containsExactly(GroupName.DEFAULT);
-    }
-    assertThat(PinnedValues.groupsWithNewValue(current, Definition.EMPTY)).hasSize(1);
-    assertThat(PinnedValues.groupsWithNewValue(container("image app:1@old network host"), current))
-        .isEmpty();
   }
 
   @Test
