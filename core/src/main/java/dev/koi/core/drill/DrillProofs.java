@@ -130,10 +130,11 @@ public record DrillProofs(
     return replicas.stream().anyMatch(replica -> !replica.facts().withoutBackups());
   }
 
+  /** A machine that was replaced is still known under the same name for some time. */
   private static @Nullable Peer runner(Situation at, GroupName group, NodeName node) {
     return at.heard().called(node).stream()
         .filter(peer -> peer.group(group) != null && Groups.concerns(at.agreed(), group, peer))
-        .findFirst()
+        .max(Comparator.comparingLong(peer -> peer.heardAt().monotonic()))
         .orElse(null);
   }
 }

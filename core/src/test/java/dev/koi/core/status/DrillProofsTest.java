@@ -9,9 +9,13 @@ import dev.koi.core.drill.DrillProofs;
 import dev.koi.core.drill.DrillRecord;
 import dev.koi.core.drill.DrillResult;
 import dev.koi.core.drill.DrillStep;
+import dev.koi.core.message.GroupDigests;
+import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeName;
+import dev.koi.core.name.ServiceName;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -38,7 +42,11 @@ class DrillProofsTest {
   }
 
   private static List<String> standings(DrillProofs proofs) {
-    return proofs.standings(new ObservedCluster(DB).facts().situation(), DB).stream()
+    return standings(proofs, new ObservedCluster(DB));
+  }
+
+  private static List<String> standings(DrillProofs proofs, ObservedCluster cluster) {
+    return proofs.standings(cluster.facts().situation(), DB).stream()
         .map(each -> each.result().node() + " " + each.state().word())
         .toList();
   }
@@ -76,6 +84,29 @@ class DrillProofsTest {
     assertThat(standings(scheduled)).containsExactly("a proven", "b old");
     assertThat(scheduled.after(drill, null))
         .isEqualTo(new DrillProofs(7, 5, 1_000, results, List.of()));
+  }
+
+  @Test
+  void theMachineThatANodeHasReplacedDoesNotChangeItsProof() {
+    ObservedCluster cluster = new ObservedCluster(DB);
+    cluster.b.name = cluster.c.name;
+    cluster.b.fallSilent();
+    cluster.b.group(DB).digests = withTemplate(1);
+    cluster.c.group(DB).digests = withTemplate(2);
+    int service = DrillResult.fingerprint(cluster.c.peer(), DB);
+    DrillProofs proofs =
+        proofs(new DrillResult(cluster.c.name, MOVE, 0, Epoch.NONE, service, MEASURE, null));
+
+    assertThat(standings(proofs, cluster)).containsExactly("c proven");
+    cluster.c.group(DB).digests = withTemplate(3);
+    assertThat(standings(proofs, cluster)).containsExactly("c changed");
+  }
+
+  private static GroupDigests withTemplate(int hash) {
+    var service =
+        new ServiceDigest(
+            new ServiceName("db"), false, hash, new TreeMap<>(), new TreeMap<>(), List.of());
+    return new GroupDigests(1, 1, List.of(service));
   }
 
   @Test
