@@ -21,8 +21,10 @@ import java.util.stream.Stream;
 
 /** What the data directory holds, and how a complete copy takes its place. */
 public record DataDirectory(Instance db) {
+  /** MariaDB 11.8 makes the last one beside its binary log. */
   private static final List<String> SYSTEM_FOLDERS =
-      List.of("mysql", "sys", "performance_schema", "lost+found");
+      List.of("mysql", "sys", "performance_schema", "lost+found", "#binlog_cache_files");
+
   private static final Pattern SERVER_FILE =
       Pattern.compile(
           "ibdata\\d+|ib_logfile\\d+|ibtmp1|ib_buffer_pool|undo\\d{3}|aria_log(_control|\\.\\d+)"

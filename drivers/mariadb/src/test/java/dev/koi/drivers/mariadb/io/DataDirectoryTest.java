@@ -49,6 +49,19 @@ class DataDirectoryTest {
   }
 
   @Test
+  void theServersFolderForTheBinaryLogsCacheIsNoSchema() throws IOException {
+    DataDirectory directory = new DataDirectory(instance(""));
+    Files.createDirectory(data.resolve("mysql"));
+    Files.createDirectory(data.resolve("#binlog_cache_files"));
+    assertThat(directory.isEmpty()).isTrue();
+    assertThat(directory.isUsed()).isFalse();
+
+    Files.createDirectory(data.resolve("@0023binlog_cache_files")); // a schema with that name
+    assertThat(directory.isEmpty()).isFalse();
+    assertThat(directory.isUsed()).isTrue();
+  }
+
+  @Test
   void theSocketOfAFileForOtherDataIsNotInherited() {
     Path named = other.resolve("s");
     Path own = data.resolve(".koi/mysqld.sock");
