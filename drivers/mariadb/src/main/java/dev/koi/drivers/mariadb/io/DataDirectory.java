@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -44,25 +45,32 @@ public record DataDirectory(Instance db) {
     return hasDatabase() && db.has(Marker.KOI_MEMBER) && !db.has(Marker.INSTALLING);
   }
 
-  /** Whether it has no schema but the server's and the probe's. */
+  /** Whether it has no schema but the server's and the probe's. A folder for logs is none. */
   public boolean isEmpty() {
-    return !hasSchemaBesides(db.data(), "koi_probe");
+    return !hasUserFolder(
+        db.data(), folder -> !Disk.name(folder).equals("koi_probe") && hasDefinitions(folder));
   }
 
+  private static boolean hasDefinitions(Path folder) {
+    return Files.isReadable(folder)
+        && Disk.anyName(folder, file -> file.equals("db.opt") || file.endsWith(".frm"));
+  }
+
+  /** Any unknown folder counts, because data without one may be replaced. */
   static boolean hasUserSchema(Path data) {
-    return hasSchemaBesides(data, "");
+    return hasUserFolder(data, _ -> true);
   }
 
-  private static boolean hasSchemaBesides(Path data, String ignored) {
+  private static boolean hasUserFolder(Path data, Predicate<Path> counts) {
     return Disk.anyName(
         data,
         name ->
             !name.startsWith(".")
-                && !name.equals(ignored)
                 && !SYSTEM_FOLDERS.contains(name)
                 && Files.isDirectory(data.resolve(name))
                 && (!name.equals("test")
-                    || Disk.anyName(data.resolve(name), file -> !file.equals("db.opt"))));
+                    || Disk.anyName(data.resolve(name), file -> !file.equals("db.opt")))
+                && counts.test(data.resolve(name)));
   }
 
   /** Everything that it holds durably, also in its relay log. The receiver must have ended. */

@@ -56,9 +56,26 @@ class DataDirectoryTest {
     assertThat(directory.isEmpty()).isTrue();
     assertThat(directory.isUsed()).isFalse();
 
-    Files.createDirectory(data.resolve("@0023binlog_cache_files")); // a schema with that name
+    createFile("@0023binlog_cache_files/db.opt"); // a schema with that name
     assertThat(directory.isEmpty()).isFalse();
     assertThat(directory.isUsed()).isTrue();
+  }
+
+  @Test
+  void aFolderWithoutDefinitionsLeavesTheDatabaseEmptyButIsKept() throws IOException {
+    DataDirectory directory = new DataDirectory(instance(""));
+    createFile("mysql/db.opt");
+    createFile("logs/slow.log");
+    assertThat(directory.isEmpty()).isTrue();
+    assertThat(DataDirectory.hasUserSchema(data)).isTrue();
+
+    createFile("shop/orders.frm");
+    assertThat(directory.isEmpty()).isFalse();
+  }
+
+  private void createFile(String name) throws IOException {
+    Files.createDirectories(data.resolve(name).getParent());
+    Files.createFile(data.resolve(name));
   }
 
   @Test
