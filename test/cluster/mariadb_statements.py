@@ -56,8 +56,8 @@ def recovers(case, node):
 
 def on_own_accounts(statement):
     def run(case, node):
-        for account in ("mysql@localhost", "koi_replication", f"koi_standby_{case.standby}"):
-            case.execute(node, statement.format(account))
+        accounts = ("mysql@localhost", "koi_replication", f"koi_standby_{case.standby}")
+        case.execute(node, "; ".join(statement.format(account) for account in accounts))
 
     return run
 
@@ -383,15 +383,21 @@ TABLE = [
         after=["DROP USER modern"],
     ),
     Scenario(
-        "logs_accounts_and_a_dump",
-        "PURGE BINARY LOGS, BINLOG, mariadb-binlog, INSTALL PLUGIN, ALTER USER, REVOKE, mariadb-dump",
+        "locked_accounts",
+        "ALTER USER, REVOKE",
+        # No step can follow, because koi may stop a standby that denies its login.
+        [on_own_accounts("ALTER USER {0} ACCOUNT LOCK; REVOKE ALL, GRANT OPTION FROM {0}")],
+        on=[STANDBY],
+        reported="MARIADB_OWN_WRITES",
+    ),
+    Scenario(
+        "logs_and_a_dump",
+        "PURGE BINARY LOGS, BINLOG, mariadb-binlog, INSTALL PLUGIN, mariadb-dump",
         [
             "FLUSH BINARY LOGS; DO SLEEP(2); PURGE BINARY LOGS BEFORE NOW()",
             recovers,
             "INSTALL PLUGIN locales SONAME 'locales'",
             *REPLAY,
-            on_own_accounts("ALTER USER IF EXISTS {} ACCOUNT LOCK"),
-            "REVOKE ALL, GRANT OPTION FROM mysql@localhost",
             import_other_server,
             "FLUSH PRIVILEGES",
         ],
