@@ -386,7 +386,10 @@ TABLE = [
         "locked_accounts",
         "ALTER USER, REVOKE",
         # No step can follow, because koi may stop a standby that denies its login.
-        [on_own_accounts("ALTER USER {0} ACCOUNT LOCK; REVOKE ALL, GRANT OPTION FROM {0}")],
+        [
+            "ALTER USER IF EXISTS koi_replication ACCOUNT LOCK",
+            "ALTER USER mysql@localhost ACCOUNT LOCK; REVOKE ALL, GRANT OPTION FROM mysql@localhost",
+        ],
         on=[STANDBY],
         reported="MARIADB_OWN_WRITES",
     ),
