@@ -3,8 +3,11 @@ package dev.koi.core.status;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.koi.core.agreed.Change;
 import dev.koi.core.drill.ProofSchedule;
 import dev.koi.core.message.Evidence;
+import dev.koi.core.message.NodeState;
+import dev.koi.core.name.Cast;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -18,6 +21,7 @@ class ProofStandingTest {
   private static final Epoch EPOCH = new Epoch(7);
 
   private final ProofSchedule schedule = new ProofSchedule(EPOCH, ofSeconds(0));
+  private final ObservedCluster cluster = new ObservedCluster(Cast.DB);
 
   private ProofStanding at(int seconds, Epoch epoch) {
     Evidence evidence = schedule.evidence(Evidence.Kind.CLIENT, GroupName.DEFAULT, "");
@@ -58,5 +62,33 @@ class ProofStandingTest {
 
     assertThat(ProofStanding.gaps(List.of(missing))).containsExactly(missing);
     assertThat(ProofStanding.gaps(List.of(missing, proven, failed))).containsExactly(failed);
+  }
+
+  @Test
+  void eachProofCountsOnlyOnTheNodesWhoseRoleItConcerns() {
+    cluster.c.group(Cast.DB).state = NodeState.LIVE;
+
+    assertThat(nodesThatCount(Evidence.Kind.CLIENT, "")).containsExactly("b", "c");
+    assertThat(nodesThatCount(Evidence.Kind.SUCCESSOR, "")).containsExactly("b");
+    assertThat(nodesThatCount(Evidence.Kind.OWNER, "")).containsExactly("a");
+    assertThat(nodesThatCount(Evidence.Kind.FIREWALL, "")).containsExactly("a", "b");
+    assertThat(nodesThatCount(Evidence.Kind.STANDBY, "b")).containsExactly("a");
+    assertThat(nodesThatCount(Evidence.Kind.STANDBY, "c")).isEmpty();
+  }
+
+  @Test
+  void nothingIsProvenByANodeInMaintenanceOrForAGroupWithoutAMaster() {
+    cluster.with(new Change.NodeMaintained(Cast.node("c"), true, 0));
+    assertThat(nodesThatCount(Evidence.Kind.POOLER, "")).containsExactly("a", "b");
+    cluster.withoutMaster();
+    assertThat(nodesThatCount(Evidence.Kind.POOLER, "")).isEmpty();
+  }
+
+  /** The nodes whose evidence the verdict needs, if every node reports some of this kind. */
+  private List<String> nodesThatCount(Evidence.Kind kind, String subject) {
+    List<Evidence> evidence = List.of(schedule.evidence(kind, Cast.DB, subject));
+    return ProofStanding.gaps(ProofStanding.of(cluster.facts(), _ -> evidence)).stream()
+        .map(standing -> Cast.letter(standing.node()))
+        .toList();
   }
 }
