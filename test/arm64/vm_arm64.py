@@ -13,7 +13,7 @@ from harness.debian import ROOT, require, run
 
 SLOW = True
 
-NEEDS_A_COMPILER = {"test_failed_mount", "test_removal_order"}
+NEEDS_A_COMPILER = {"test_failed_mount", "test_removal_order", "test_users"}
 
 
 class GuestTest(unittest.TestCase):
@@ -27,6 +27,7 @@ class GuestTest(unittest.TestCase):
         arm64.copy_build(koi, Path("/", arm64.JAVA_HOME))
         unused = shutil.ignore_patterns("__pycache__", "node_modules")
         shutil.copytree(ROOT / "test", koi / "test", symlinks=True, ignore=unused)
+        shutil.copytree(ROOT / "templates", koi / "templates", symlinks=True)
         shutil.copy(arm64.guard("-DKOI_TEST"), koi / "build/koi-guard-tested")
         shutil.copy(arm64.guard(), koi / "build/koi-guard-usual")
         shutil.copy(koi / "test/arm64/init", files)
