@@ -161,15 +161,18 @@ public final class RoundSteps {
 
   private PatchAction update() {
     if (report == null) {
-      return timers.hasLasted(settings.timeout(), at.now())
+      return timers.commandHasLasted(settings.timeout(), at.now())
           ? fail(silence().words())
           : new PatchAction.Wait(peer == null ? silence() : null);
     }
     PatchReport.Machine machine = report.machine();
     return switch (machine.command()) {
-      case NOT_BEGUN -> order(PatchCall.Action.UPDATE, report);
+      case NOT_BEGUN -> {
+        timers.commandHasNotBegun(at.now());
+        yield order(PatchCall.Action.UPDATE, report);
+      }
       case RUNNING ->
-          timers.hasLasted(settings.timeout(), at.now())
+          timers.commandHasLasted(settings.timeout(), at.now())
               ? fail("the command has not ended within patching.timeout, and still runs")
               : new PatchAction.Wait(null);
       case KILLED -> fail("the command was killed");

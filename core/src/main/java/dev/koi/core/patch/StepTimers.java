@@ -8,16 +8,27 @@ import org.jspecify.annotations.Nullable;
 final class StepTimers {
 
   private final Moment began;
+  private Moment beforeCommand;
   private @Nullable Moment wellSince;
   private @Nullable Moment firstFailure;
   private @Nullable Moment asked;
 
   StepTimers(Moment began) {
     this.began = began;
+    this.beforeCommand = began;
   }
 
   boolean hasLasted(Duration time, Moment now) {
     return now.since(began).compareTo(time) >= 0;
+  }
+
+  void commandHasNotBegun(Moment now) {
+    beforeCommand = now;
+  }
+
+  /** The time in which the step waited for the cluster before the command does not count. */
+  boolean commandHasLasted(Duration time, Moment now) {
+    return now.since(beforeCommand).compareTo(time) >= 0;
   }
 
   /** Notes the present state, and returns whether it has been well without a break for so long. */

@@ -64,6 +64,17 @@ class RoundStepsTest {
   }
 
   @Test
+  void theWaitBeforeTheCommandDoesNotShortenItsTimeout() {
+    cluster.reach(Step.UPDATE);
+    cluster.c.fallSilent();
+    cluster.after(Duration.ofMinutes(10));
+    cluster.c.silence = Duration.ZERO;
+    assertThat(cluster.decide()).isEqualTo(new Call(Action.UPDATE));
+    cluster.report = report(Command.RUNNING, 0);
+    cluster.assertFailsAfter(TIMEOUT, "patching.timeout");
+  }
+
+  @Test
   void aNodeMayBeSilentDuringItsUpdateUntilTheTimeout() {
     cluster.reach(Step.UPDATE);
     cluster.b.fallSilent();
