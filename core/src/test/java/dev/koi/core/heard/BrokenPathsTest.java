@@ -143,7 +143,7 @@ class BrokenPathsTest {
   @Test
   void aRunnerReachesALeaderThatItHasNeverHeardThroughAFollower() {
     a.elector = false;
-    nodes.remove(c);
+    nodes.removeIf(node -> node.name.equals(c.name));
     b.claim = new Claim.Following(C);
     assertThat(afterFourHeartbeats()).isEqualTo(THROUGH_B);
   }
