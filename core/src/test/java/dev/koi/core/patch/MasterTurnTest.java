@@ -86,6 +86,16 @@ class MasterTurnTest {
   }
 
   @Test
+  void aFailureOnAPatchedStandbyAlsoKeepsTheUpdateFromTheOldMaster() {
+    beginMove();
+    cluster.grant(DB, cluster.b);
+    service(cluster.c, ServiceState.FAILED);
+    cluster.decide();
+    cluster.assertEnded(Phase.FAILED, "a service has failed on c");
+    assertThat(cluster.drained()).isEmpty();
+  }
+
+  @Test
   void aRebootDuringTheDrainFailsTheRound() {
     beginMove();
     reboot(cluster.a);

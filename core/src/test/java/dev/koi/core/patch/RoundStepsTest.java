@@ -130,6 +130,41 @@ class RoundStepsTest {
   }
 
   @Test
+  void noOrderIsGivenWhileAnotherNodeHasANewMajorVersion() {
+    cluster.reach(Step.REBOOT);
+    problem(cluster.c, "REDIS_UPGRADE_PENDING", Severity.NOTICE);
+    assertThat(cluster.decide()).isEqualTo(waitsFor(Kind.MAJOR_VERSION, C, "text"));
+  }
+
+  @Test
+  void aServiceThatFailsAgainAMinuteLaterEndsTheRound() {
+    cluster.reach(Step.SETTLE);
+    service(cluster.b, ServiceState.FAILED);
+    cluster.decide();
+    service(cluster.b, ServiceState.STARTING);
+    assertThat(cluster.after(Duration.ofMinutes(1))).isEqualTo(waitsFor(Kind.NOT_READY, B, ""));
+    service(cluster.b, ServiceState.FAILED);
+    cluster.decide();
+    cluster.assertEnded(Phase.FAILED, "a service has failed on b");
+  }
+
+  @Test
+  void aNodeThatAFailedRoundHasLeftIsNotUndrainedWhenTheNextRoundIsCancelled() {
+    cluster.reach(Step.UPDATE);
+    cluster.report = report(Command.ENDED, 100);
+    cluster.decide();
+    cluster.report = report(Command.NOT_BEGUN, 0);
+    // The check before the drain passes, and the one after it does not.
+    cluster.check = (_, drainsFirst) -> drainsFirst ? List.of() : List.of("No quorum.");
+    cluster.begin(0);
+    cluster.decide();
+    cluster.assertAt(B, Step.UPDATE);
+    cluster.state = PatchScheduler.cancel(cluster.state, "by ann", cluster.millis);
+    cluster.decide();
+    assertThat(cluster.drained()).containsExactly(node("b"));
+  }
+
+  @Test
   void aNodeStaysDrainedUntilItsRestartedServicesAreHealthy() {
     cluster.reach(Step.RESTART);
     cluster.report = null;
