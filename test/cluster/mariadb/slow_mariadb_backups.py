@@ -54,6 +54,41 @@ class BackupTest(ScriptsCase):
         a.promote()
         a.await_rows("1 2 3")
 
+    def test_data_on_a_mount_point_is_cloned_and_backed_up(self):
+        a, b = self.a, self.b
+        for node in (a, b):
+            (node.data / "lost+found").mkdir(0o700)
+        self.form(b)
+        b.await_rows("1")
+        a.status(a)
+        a.run("./backup")
+        self.assertEqual("1", self.rows_of_copy(a, "latest"))
+
+    def test_a_folder_beside_the_schemas_gives_no_position_and_must_be_readable(self):
+        a, logs = self.a, self.a.data / "logs"
+        with a.start_by_hand():
+            logs.mkdir(0o700)
+        self.assertIn(f"mysql cannot read {logs}", a.run("./check", code=1))
+        shutil.chown(logs, "mysql")
+        a.run("./check")
+        a.run("./start")
+        self.assertEqual(0, a.position())
+
+    def test_an_empty_database_waits_for_a_restore_from_the_folder_of_another_cluster(self):
+        a, b = self.a, self.b
+        self.form()
+        a.status(a)
+        a.run("./backup")
+        a.demote("stop")
+        (self.backups / "owner").write_text("another\n")
+        b.run("./start")
+        b.promote()
+        b.await_status(b, "belongs to another cluster")
+        said = b.status(b)
+        self.assertIn("KOI_NOTICE [DATABASE_AWAITS_RESTORE]", said)
+        self.assertIn("restore its data, and only then delete", said)
+        self.assertNotIn("writable", said)
+
     def test_failed_copy_keeps_the_log_of_its_server(self) -> None:
         a = self.a
         self.form()

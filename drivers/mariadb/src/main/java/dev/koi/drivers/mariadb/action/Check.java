@@ -9,6 +9,7 @@ import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.mariadb.facts.ServerOptions;
 import dev.koi.drivers.mariadb.io.Configuration;
 import dev.koi.drivers.mariadb.io.Connection;
+import dev.koi.drivers.mariadb.io.DataDirectory;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.Marker;
 import dev.koi.drivers.mariadb.io.OwnerAccount;
@@ -18,6 +19,7 @@ import dev.koi.drivers.mariadb.plan.SettingsRules;
 import dev.koi.drivers.mariadb.plan.TlsRules;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -50,7 +52,14 @@ public record Check(Instance db) {
       refuse(
           "%s has the data in %s. Give data=%s.".formatted(configuration.source(), named, named));
     }
-    for (String obstacle : SettingsRules.standbyObstacles(options, db.call())) {
+    List<String> obstacles = new ArrayList<>(SettingsRules.standbyObstacles(options, db.call()));
+    new DataDirectory(db)
+        .unreadableFolder()
+        .map(folder ->
+            "%s cannot read %s, so no standby can copy the data. Change its owner, or move it away."
+                .formatted(Processes.user(), folder))
+        .ifPresent(obstacles::add);
+    for (String obstacle : obstacles) {
       if (!db.has(Marker.KOI_MEMBER)) {
         refuse(obstacle);
       }

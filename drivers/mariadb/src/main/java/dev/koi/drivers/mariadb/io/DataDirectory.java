@@ -22,9 +22,12 @@ import java.util.stream.Stream;
 
 /** What the data directory holds, and how a complete copy takes its place. */
 public record DataDirectory(Instance db) {
+  /** It belongs to root if the data directory is a mount point. */
+  static final String LOST_AND_FOUND = "lost+found";
+
   /** MariaDB 11.8 makes the last one beside its binary log. */
   private static final List<String> SYSTEM_FOLDERS =
-      List.of("mysql", "sys", "performance_schema", "lost+found", "#binlog_cache_files");
+      List.of("mysql", "sys", "performance_schema", LOST_AND_FOUND, "#binlog_cache_files");
 
   private static final Pattern SERVER_FILE =
       Pattern.compile(
@@ -45,20 +48,29 @@ public record DataDirectory(Instance db) {
     return hasDatabase() && db.has(Marker.KOI_MEMBER) && !db.has(Marker.INSTALLING);
   }
 
-  /** Whether it has no schema but the server's and the probe's. A folder for logs is none. */
+  /** Whether it has no schema but the server's and the probe's. */
   public boolean isEmpty() {
     return !hasUserFolder(
-        db.data(), folder -> !Disk.name(folder).equals("koi_probe") && hasDefinitions(folder));
+        db.data(), folder -> !Disk.name(folder).equals("koi_probe") && isSchema(folder));
   }
 
-  private static boolean hasDefinitions(Path folder) {
+  private static boolean hasUserSchema(Path data) {
+    return hasUserFolder(data, DataDirectory::isSchema);
+  }
+
+  /** A folder for logs is none, although mariadb-backup gives an empty folder an empty db.opt. */
+  private static boolean isSchema(Path folder) {
     return Files.isReadable(folder)
-        && Disk.anyName(folder, file -> file.equals("db.opt") || file.endsWith(".frm"));
+        && (Disk.hasContent(folder.resolve("db.opt"))
+            || Disk.anyName(folder, file -> file.endsWith(".frm") || file.endsWith(".ibd")));
   }
 
-  /** Any unknown folder counts, because data without one may be replaced. */
-  static boolean hasUserSchema(Path data) {
-    return hasUserFolder(data, _ -> true);
+  /** A folder that could hold a schema, and that can be neither copied nor set aside. */
+  public Optional<Path> unreadableFolder() {
+    return Disk.list(db.data()).stream()
+        .filter(each -> !Disk.name(each).startsWith(".") && !each.endsWith(LOST_AND_FOUND))
+        .filter(each -> Files.isDirectory(each) && !Files.isReadable(each))
+        .findFirst();
   }
 
   private static boolean hasUserFolder(Path data, Predicate<Path> counts) {
@@ -225,7 +237,7 @@ public record DataDirectory(Instance db) {
         Disk.delete(Marker.KOI_EXPIRES.in(former)); // the master has none of its files
       }
       db.store(Marker.INSTALLING, folders.getFirst());
-      if (isUnused && hasOnlyKnownFiles(former)) {
+      if (isUnused && !hasUserFolder(former, _ -> true) && hasOnlyKnownFiles(former)) {
         Disk.deleteTree(former);
       } else {
         db.out().line("The former data is in " + former);
@@ -236,7 +248,7 @@ public record DataDirectory(Instance db) {
     Disk.deleteTree(copy);
   }
 
-  /** Of a folder without a user's schema: all that it holds is the server's or the driver's. */
+  /** Of a directory without a user's folder: all that it holds is the server's or the driver's. */
   private static boolean hasOnlyKnownFiles(Path former) {
     boolean isDatabase = Files.isDirectory(former.resolve("mysql"));
     return Disk.list(former).stream()
@@ -250,7 +262,7 @@ public record DataDirectory(Instance db) {
 
   private static void moveDatabase(Path from, Path to) {
     for (String name : Disk.names(from)) {
-      if (!name.startsWith(".") && !name.equals("lost+found") && !name.matches("debian-.*flag")) {
+      if (!name.startsWith(".") && !name.equals(LOST_AND_FOUND) && !name.matches("debian-.*flag")) {
         Disk.rename(from.resolve(name), to.resolve(name));
       }
     }

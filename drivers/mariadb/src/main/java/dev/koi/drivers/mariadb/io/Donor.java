@@ -78,7 +78,9 @@ public record Donor(Instance db) {
     }
     try (InputStream in = tool.getInputStream()) {
       stream.sendAll(in, out);
-      return Command.exitCode(tool) == 0 ? "" : db.keepFailure("mariadb-backup", log);
+      return Command.exitCode(tool) == 0
+          ? ""
+          : "on " + db.call().node() + ": " + db.keepFailure("mariadb-backup", log);
     } finally {
       tool.destroyForcibly();
     }

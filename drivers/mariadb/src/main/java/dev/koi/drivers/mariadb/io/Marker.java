@@ -58,6 +58,8 @@ public enum Marker {
   HAS_BACKUPS,
   /** Whether this primary was empty at the last look, and that folder had another's backups. */
   AWAITS_RESTORE,
+  /** Whether another cluster or service had claimed that folder at the last look. */
+  FOREIGN_REPOSITORY,
   /** The probe was set up on this primary. */
   PROBED,
   /** A hard link to the index of the relay log that the driver has begun. */

@@ -98,7 +98,7 @@ public record Repository(Instance db) {
    */
   public boolean awaitsRestore() {
     DeclaredDatabase declared = new DeclaredDatabase(db.call());
-    boolean concerned = declared.isDeclared() || declared.mustAwaitRestore();
+    boolean concerned = declared.isDeclared() || declared.mustAwaitRestore() || isForeign();
     if (!concerned || declared.hasBegun() || !new DataDirectory(db).isEmpty()) {
       return false;
     }
@@ -111,16 +111,25 @@ public record Repository(Instance db) {
     return Files.exists(Path.of(db.call().get("BACKUP_FOLDER"), OWNER));
   }
 
+  /** Whether another cluster or service has claimed it. */
+  public boolean isForeign() {
+    return isClaimed() && !Disk.firstLine(folder().resolve(OWNER)).equals(ownClaim());
+  }
+
+  private String ownClaim() {
+    return HexFormat.of().formatHex(Identities.digest("owner " + db.secret()), 0, 8);
+  }
+
   /** Only one service may write here. Another cluster may read, to restore. */
   public void claim() {
     Path file = folder().resolve(OWNER);
-    String own = HexFormat.of().formatHex(Identities.digest("owner " + db.secret()), 0, 8);
-    if (!Files.exists(file)) {
-      Instance.store(file, own + "\n");
-    } else if (!Disk.firstLine(file).equals(own)) {
+    if (!isClaimed()) {
+      Instance.store(file, ownClaim() + "\n");
+    } else if (isForeign()) {
       throw new Failure(
           folder()
-              + " belongs to another cluster or service. If that is gone, delete "
+              + " belongs to another cluster or service. If this one replaces that, restore its"
+              + " data, and only then delete "
               + file
               + ".");
     }

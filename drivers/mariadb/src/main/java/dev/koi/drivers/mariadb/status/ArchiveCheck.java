@@ -71,10 +71,15 @@ record ArchiveCheck(Instance db) {
       db.out()
           .finding(
               Finding.problem(
-                  "MARIADB_ARCHIVE_FAILING",
-                  "The binary log is not archived: " + error,
-                  "make " + db.call().get("BACKUP_FOLDER") + " writable for " + Processes.user()));
+                  "MARIADB_ARCHIVE_FAILING", "The binary log is not archived: " + error, advice()));
     }
+  }
+
+  private String advice() {
+    String folder = db.call().get("BACKUP_FOLDER");
+    return db.read(Marker.FOREIGN_REPOSITORY).equals("true")
+        ? "unless this service replaces the owner of " + folder + ", give it another backup_folder"
+        : "make " + folder + " writable for " + Processes.user();
   }
 
   /** Whether the database is empty, and its folder is not known to be without foreign backups. */
@@ -113,6 +118,7 @@ record ArchiveCheck(Instance db) {
     }
     try {
       Repository repository = new Repository(db);
+      db.note(Marker.FOREIGN_REPOSITORY, repository.isForeign());
       boolean awaitsRestore = repository.awaitsRestore();
       db.note(Marker.AWAITS_RESTORE, awaitsRestore);
       if (awaitsRestore) {

@@ -49,6 +49,14 @@ class DataDirectoryTest {
   }
 
   @Test
+  void anUnknownFolderBesideItIsKeptAndDoesNotExpire() throws IOException {
+    createFile("dumps/shop.sql");
+    replaceEmptyDatabase("mysql_upgrade_info");
+    assertThat(data.resolve(".koi/old-1/dumps/shop.sql")).exists();
+    assertThat(data.resolve(".koi/old-1/koi_expires")).doesNotExist();
+  }
+
+  @Test
   void theServersFolderForTheBinaryLogsCacheIsNoSchema() throws IOException {
     DataDirectory directory = new DataDirectory(instance(""));
     Files.createDirectory(data.resolve("mysql"));
@@ -62,20 +70,25 @@ class DataDirectoryTest {
   }
 
   @Test
-  void aFolderWithoutDefinitionsLeavesTheDatabaseEmptyButIsKept() throws IOException {
+  void aFolderWithoutDefinitionsIsNoSchema() throws IOException {
     DataDirectory directory = new DataDirectory(instance(""));
     createFile("mysql/db.opt");
     createFile("logs/slow.log");
     assertThat(directory.isEmpty()).isTrue();
-    assertThat(DataDirectory.hasUserSchema(data)).isTrue();
+    assertThat(directory.isUsed()).isFalse();
+
+    Files.createFile(data.resolve("logs/db.opt")); // as mariadb-backup copies an empty folder
+    assertThat(directory.isEmpty()).isTrue();
+    assertThat(directory.isUsed()).isFalse();
 
     createFile("shop/orders.frm");
     assertThat(directory.isEmpty()).isFalse();
+    assertThat(directory.isUsed()).isTrue();
   }
 
   private void createFile(String name) throws IOException {
     Files.createDirectories(data.resolve(name).getParent());
-    Files.createFile(data.resolve(name));
+    Files.writeString(data.resolve(name), "content");
   }
 
   @Test
