@@ -135,6 +135,9 @@ public final class FeatureLevel {
   /** A roll-out waits for a service's next check where the report says that it is needed. */
   public static final int CONFIRMED_STARTS = 7;
 
+  /** A drill's proof is stored with a fingerprint that includes the node's identity. */
+  public static final int PROVEN_MACHINES = 7;
+
   /** The highest level that this program supports. */
   public static final int SUPPORTED = 7;
 

@@ -43,7 +43,7 @@ public record DrillProofs(
   public enum State {
     PROVEN,
     OLD,
-    /** The services are not those that were proven. */
+    /** The services or the machine are not those that were proven. */
     CHANGED,
     FAILED;
 
@@ -105,8 +105,7 @@ public record DrillProofs(
     failures.forEach(failure -> all.add(new Standing(failure, State.FAILED)));
     for (DrillResult proof : proofs) {
       if (failures.stream().noneMatch(proof::hasSubjectOf)) {
-        int now = DrillResult.fingerprint(runner(at, group, proof.node()), group);
-        boolean changed = now != 0 && proof.service() != 0 && now != proof.service();
+        boolean changed = proof.isOutdatedBy(runner(at, group, proof.node()), group);
         boolean old = at.wallMillis() - proof.timeMillis() > maxAgeMillis;
         all.add(new Standing(proof, changed ? State.CHANGED : old ? State.OLD : State.PROVEN));
       }

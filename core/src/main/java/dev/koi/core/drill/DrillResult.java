@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * @param node the new master, the node that has failed, or the one that restored
  * @param fault null if it is about the backup
  * @param epoch the group's at that time
- * @param service the {@link #fingerprint} of the group's services on that node
+ * @param service the {@link #machineFingerprint} of that node; its {@link #fingerprint} for the
+ *     backup, and below level 7
  * @param measure null if it has failed
  * @param failure null if it has passed
  */
@@ -125,5 +126,17 @@ public record DrillResult(
       text.append(List.of(digest.name().text(), digest.template(), settings, digest.files()));
     }
     return ServiceDigest.hash(text.toString());
+  }
+
+  /** The same, and it differs for a machine that has replaced the node. */
+  public static int machineFingerprint(@Nullable Peer peer, GroupName group) {
+    int services = fingerprint(peer, group);
+    return peer == null || services == 0 ? 0 : ServiceDigest.hash(services + " " + peer.id());
+  }
+
+  /** Whether the node is known to have other services than at that time, or to be another one. */
+  boolean isOutdatedBy(@Nullable Peer peer, GroupName group) {
+    int now = fingerprint(peer, group);
+    return now != 0 && service != 0 && service != now && service != machineFingerprint(peer, group);
   }
 }

@@ -638,7 +638,7 @@ public enum ProblemKind {
       "Remove the cause, and run `koi drill GROUP`."),
   DRILL_OUTDATED(
       NOTICE,
-      "The latest drill is old, or the services have changed since.",
+      "The latest drill is old, or the services or a machine have changed since.",
       "Run `koi drill GROUP`."),
   DRILL_REFUSED(
       NOTICE,

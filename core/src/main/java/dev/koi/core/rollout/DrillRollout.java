@@ -1,5 +1,6 @@
 package dev.koi.core.rollout;
 
+import dev.koi.core.agreed.FeatureLevel;
 import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.Holder;
 import dev.koi.core.agreed.Proof;
@@ -454,7 +455,10 @@ final class DrillRollout {
         drill.stage() == Drill.Stage.RESTORE
             ? null
             : drill.leg() == null ? drill.fault() : leg().fault();
-    int service = DrillResult.fingerprint(cluster.heard(node), group);
+    int service =
+        fault != null && turn.at.agreed().level() >= FeatureLevel.PROVEN_MACHINES
+            ? DrillResult.machineFingerprint(cluster.heard(node), group)
+            : DrillResult.fingerprint(cluster.heard(node), group);
     return new DrillResult(
         node, fault, turn.at.wallMillis(), state.epoch(), service, measure, failure);
   }

@@ -14,6 +14,7 @@ import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
+import java.time.Duration;
 import java.util.List;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -99,6 +100,23 @@ class DrillProofsTest {
 
     assertThat(standings(proofs, cluster)).containsExactly("c proven");
     cluster.c.group(DB).digests = withTemplate(3);
+    assertThat(standings(proofs, cluster)).containsExactly("c changed");
+  }
+
+  @Test
+  void aNewMachineDoesNotInheritTheProofOfTheOneThatItReplaced() {
+    ObservedCluster cluster = new ObservedCluster(DB);
+    cluster.b.name = cluster.c.name;
+    cluster.b.group(DB).digests = withTemplate(1);
+    cluster.c.group(DB).digests = withTemplate(1);
+    int service = DrillResult.machineFingerprint(cluster.b.peer(), DB);
+    DrillProofs proofs =
+        proofs(new DrillResult(cluster.c.name, MOVE, 0, Epoch.NONE, service, MEASURE, null));
+
+    cluster.c.fallSilent();
+    assertThat(standings(proofs, cluster)).containsExactly("c proven");
+    cluster.c.silence = Duration.ZERO;
+    cluster.b.fallSilent();
     assertThat(standings(proofs, cluster)).containsExactly("c changed");
   }
 

@@ -52,7 +52,7 @@ public final class DrillViews {
       findings.add(ProblemKind.DRILL_OUTDATED.of(text, next).inGroup(group));
     }
     if (standings.stream().anyMatch(each -> each.state() == DrillProofs.State.CHANGED)) {
-      String text = "the services of " + group + " have changed since a drill proved them";
+      String text = "the services or machines of " + group + " have changed since a drill";
       findings.add(ProblemKind.DRILL_OUTDATED.of(text, next).inGroup(group));
     }
     return findings;
