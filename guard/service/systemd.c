@@ -22,15 +22,28 @@
    during the first seconds of a run, once systemd has restarted it this often. */
 enum { LOOP_RESTARTS = 3, LOOP_SECONDS = 10 };
 
+/* A restart by systemd is a notice for so long. */
+enum { NOTICE_SECONDS = 600 };
+
 #define DROP_IN_WAIT (15 * SECOND)
 
 static struct units units;
 
 static bool awaits_restart(const struct unit *unit) { return strncmp(unit->sub, "auto-restart", 12) == 0; }
 
+static bool was_restarted(const struct unit *unit, uint64_t times, uint64_t seconds) {
+  return unit->restarts >= times && read_clock(CLOCK_MONOTONIC) < unit->started + seconds * SECOND;
+}
+
 static bool is_in_restart_loop(const struct unit *unit) {
-  bool recent = read_clock(CLOCK_MONOTONIC) < unit->started + LOOP_SECONDS * SECOND;
-  return recent && unit->restarts >= LOOP_RESTARTS;
+  return was_restarted(unit, LOOP_RESTARTS, LOOP_SECONDS);
+}
+
+/* The text changes with each restart, by which a roll-out notices a crash between two checks. */
+static void report_restarts(const struct unit *unit) {
+  printf("KOI_NOTICE [SYSTEMD_UNIT_RESTARTED] The unit %s has ended, and systemd has restarted it %" PRIu64
+      " time%s\n", unit->name, unit->restarts, unit->restarts == 1 ? "" : "s");
+  printf("KOI_ADVICE See `%s`\n", logs_command());
 }
 
 static void report_problem(const struct unit *unit, const char *state) {
@@ -58,6 +71,7 @@ static int check_running(const struct unit *unit) {
         unit->restarts);
     return STATE_FAILED;
   }
+  if (was_restarted(unit, 1, NOTICE_SECONDS)) report_restarts(unit);
   if (strcmp(unit->active, "activating") == 0) report_problem(unit, "starting, and does not serve yet");
   if (strcmp(unit->active, "deactivating") == 0) report_problem(unit, "stopping");
   if (strcmp(unit->freezer, "frozen") == 0) report_problem(unit, "frozen");

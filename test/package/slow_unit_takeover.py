@@ -12,6 +12,7 @@ UNITS = {
     "crm.service": SERVICE,
     "mail.service": SERVICE,
     "late.service": "[Service]\nExecStart=sh -c 'sleep 8; exit 1'\n",
+    "restarted.service": "[Service]\nExecStart=sh -c 'sleep 12; exit 1'\nRestart=always\nRestartSec=0\n",
     "invoices.service": "[Service]\nType=oneshot\nExecStart=sh -c 'echo run >>/run/ran/invoices'\n",
     "invoices.timer": "[Timer]\nOnCalendar=yearly\nAccuracySec=1ms\nPersistent=true\n",
 }
@@ -47,8 +48,9 @@ class TakeoverTest(BlocksCase):
             machine.run("touch /etc/crm.conf /etc/mail.conf")
         self.form_cluster(a, b)
         self.apply(a, jobs(CRM))
-        self.fail_to_apply(a, jobs(CRM.replace("crm.service", "late.service")))
-        eventually(lambda: self.running("crm"), "the former unit runs again")
+        for unit in ("late.service", "restarted.service"):
+            self.fail_to_apply(a, jobs(CRM.replace("crm.service", unit)))
+            eventually(lambda: self.running("crm"), "the former unit runs again")
         write(a, "/root/cluster.conf", jobs(CRM.replace("crm.service", "mail.service")))
         self.assertIn("is watched on its master for 30 s", a.run("koi apply cluster.conf --yes"))
         self.assertEqual((0, 1), (len(self.running("crm")), len(self.running("mail"))))

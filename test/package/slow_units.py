@@ -174,13 +174,15 @@ class UnitsTest(unittest.TestCase):
 
     def test_a_unit_that_is_restarted_at_once_fails_the_check_the_third_time(self):
         self.install({".service": "[Service]\nExecStart=/bin/sleep 7001\nRestart=always\nRestartSec=0\n"})
-        codes = []
+        self.assertNotIn("SYSTEMD_UNIT_RESTARTED", self.service("monitor").stdout)
+        checks = []
         for _ in range(3):
             before = eventually(self.sleepers, "it runs")
             self.kill_sleepers()
             eventually(lambda before=before: self.sleepers() not in ([], before), "it runs again")
-            codes.append(self.service("monitor").returncode)
-        self.assertEqual([91, 91, 1], codes)
+            checks.append(self.service("monitor"))
+        self.assertEqual([91, 91, 1], [each.returncode for each in checks])
+        self.assertRegex(checks[1].stdout, r"KOI_NOTICE \[SYSTEMD_UNIT_RESTARTED\] .* 2 times")
 
     def test_a_unit_that_hangs_on_its_way_up_or_down_is_a_problem(self):
         text = f"[Service]\nType=notify\nTimeoutStartSec=infinity\n{STUBBORN}"

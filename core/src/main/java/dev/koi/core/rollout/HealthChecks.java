@@ -177,21 +177,21 @@ final class HealthChecks {
     if (!excused) {
       timer.remaining = null;
     }
-    if (isAcceptable(health, group, peer)) {
+    if (isAcceptable(turn, health, group, peer)) {
       health = brokenCheck(group, peer).orElse(health);
     }
     NodeName name = peer.card().name();
     boolean impaired = health.state() == GroupHealth.State.IMPAIRED;
     boolean failed = health.state() == GroupHealth.State.FAILED;
-    if ((failed && !excused) || watch.hasFailed(group, peer, health, now)) {
-      String why = failed ? health.why() : "`koi failures` has the cause";
+    String why = failed && !excused ? health.why() : watch.failure(group, peer, health, now);
+    if (why != null) {
       return new Result(false, false, new RolloutFailure.ServiceFailed(name, group, why));
     }
-    if (isAcceptable(health, group, peer)) {
+    if (isAcceptable(turn, health, group, peer)) {
       timer.interrupted = Duration.ZERO;
       timer.healthySince = timer.healthySince == null ? now : timer.healthySince;
       timer.passed |= now.since(timer.healthySince).compareTo(options.settle()) >= 0;
-      boolean watched = !holds || watch.passes(group, peer.id(), state.epoch(), now);
+      boolean watched = !holds || watch.passes(group, peer, state.epoch(), now);
       boolean confirmed =
           options.settle().isZero()
               || !isUnconfirmed(at, group, peer)
@@ -229,8 +229,17 @@ final class HealthChecks {
             : null);
   }
 
-  private boolean isAcceptable(GroupHealth health, GroupName group, Peer peer) {
-    return health.serves() && before.allows(health.state(), group, peer.id());
+  private boolean isAcceptable(RolloutTurn turn, GroupHealth health, GroupName group, Peer peer) {
+    return health.serves()
+        && (before.allows(health.state(), group, peer.id())
+            || (turn.procedure.toleratesPriorFaults() && awaitsRestore(group, peer)));
+  }
+
+  /** Such a database may have a problem until its restore, which waits for the roll-out's end. */
+  private static boolean awaitsRestore(GroupName group, Peer peer) {
+    return Stream.ofNullable(peer.group(group))
+        .flatMap(report -> report.problems().stream())
+        .anyMatch(problem -> problem.finding().code().equals("DATABASE_AWAITS_RESTORE"));
   }
 
   /**

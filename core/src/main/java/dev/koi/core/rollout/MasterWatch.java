@@ -1,20 +1,27 @@
 package dev.koi.core.rollout;
 
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Watches each group of a {@link RolloutOptions.Watch} on its changed master, once. */
 final class MasterWatch {
-  private record Trial(NodeId node, Epoch epoch, Moment since) {}
+
+  /** A unit's check gives this notice, with another text after each restart by systemd. */
+  private static final String RESTARTED = "SYSTEMD_UNIT_RESTARTED";
+
+  private record Trial(NodeId node, Epoch epoch, Moment since, List<String> restarts) {}
 
   private final Set<GroupName> unproven = new TreeSet<>();
   private final Map<GroupName, Trial> trials = new TreeMap<>();
@@ -28,13 +35,13 @@ final class MasterWatch {
   }
 
   /** Call it while a changed master is healthy. Returns whether the watch is over. */
-  boolean passes(GroupName group, NodeId master, Epoch epoch, Moment now) {
+  boolean passes(GroupName group, Peer master, Epoch epoch, Moment now) {
     if (!unproven.contains(group)) {
       return true;
     }
     Trial trial = trials.get(group);
     if (trial == null || !trial.epoch().equals(epoch)) {
-      trial = new Trial(master, epoch, now);
+      trial = new Trial(master.id(), epoch, now, restarts(group, master));
       trials.put(group, trial);
     }
     if (now.since(trial.since()).compareTo(time) >= 0) {
@@ -43,14 +50,30 @@ final class MasterWatch {
     return !unproven.contains(group);
   }
 
-  /** Whether this node has failed during its watch, even if it has recovered since. */
-  boolean hasFailed(GroupName group, Peer peer, GroupHealth health, Moment now) {
+  /** How this node has failed during its watch, even if it has recovered since; null if not. */
+  @Nullable String failure(GroupName group, Peer peer, GroupHealth health, Moment now) {
     Trial trial = trials.get(group);
     if (trial == null || !unproven.contains(group) || !trial.node().equals(peer.id())) {
-      return false;
+      return null;
+    }
+    if (health.state() == GroupHealth.State.FAILED) {
+      return health.why();
     }
     Duration ago = peer.sinceFailure(group, now);
-    return health.state() == GroupHealth.State.FAILED
-        || (ago != null && ago.compareTo(now.since(trial.since())) < 0);
+    if (ago != null && ago.compareTo(now.since(trial.since())) < 0) {
+      return "`koi failures` has the cause";
+    }
+    return restarts(group, peer).stream()
+        .filter(each -> !trial.restarts().contains(each))
+        .findFirst()
+        .orElse(null);
+  }
+
+  private static List<String> restarts(GroupName group, Peer peer) {
+    return Stream.ofNullable(peer.group(group))
+        .flatMap(report -> report.problems().stream())
+        .filter(problem -> problem.finding().code().equals(RESTARTED))
+        .map(ServiceProblem::text)
+        .toList();
   }
 }

@@ -18,7 +18,9 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.name.Machine;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
+import dev.koi.core.problem.Finding;
 import dev.koi.core.problem.ProblemKind;
+import dev.koi.core.problem.Severity;
 import dev.koi.core.replication.ReplicaReport;
 import dev.koi.core.replication.ReplicationPolicy;
 import java.time.Duration;
@@ -52,6 +54,10 @@ final class PlayedNode {
     /** It is not ready, and names a problem. */
     BROKEN,
     NOTICE,
+    /** systemd has restarted the unit of web. */
+    RESTARTED,
+    /** It names a problem, and its database waits for a restore. */
+    UNRESTORED,
     /** The group is not reported. */
     MISSING,
     /** The report lists no service. */
@@ -179,6 +185,10 @@ final class PlayedNode {
     return flags.contains("resumed") ? Held.Continuity.RESUMED : Held.Continuity.STEADY;
   }
 
+  private static ServiceProblem problem(String code, Severity severity, String text) {
+    return ServiceProblem.of(Finding.of(code, severity, text, ""));
+  }
+
   GroupReport report(GroupName group, GroupState state) {
     Condition condition = conditions.get(group);
     boolean holds = state.isHeldBy(state.epoch(), Cast.run(name, start));
@@ -193,6 +203,8 @@ final class PlayedNode {
               UNCONFIRMED,
               IMPAIRED,
               NOTICE,
+              RESTARTED,
+              UNRESTORED,
               MISSING,
               EMPTY,
               ALONE,
@@ -225,7 +237,16 @@ final class PlayedNode {
             .get(condition);
     service = service.with(result == null ? null : new RankingCheck(result, Duration.ofMinutes(1)));
     List<ServiceProblem> ofCheck =
-        condition == Condition.OUTRANKED ? List.of(RankingCheck.problem(WEB)) : List.of();
+        Map.of(
+                Condition.OUTRANKED,
+                List.of(RankingCheck.problem(WEB)),
+                Condition.RESTARTED,
+                List.of(problem("SYSTEMD_UNIT_RESTARTED", Severity.NOTICE, "web was restarted")),
+                Condition.UNRESTORED,
+                List.of(
+                    problem("DATABASE_AWAITS_RESTORE", Severity.NOTICE, "web is empty"),
+                    problem("MARIADB_ARCHIVE_FAILING", Severity.WARNING, "web does not archive")))
+            .getOrDefault(condition, List.of());
     ServiceProblem.Impact impact =
         Map.of(
                 Condition.IMPAIRED,
