@@ -60,6 +60,9 @@ class BackupTest(ScriptsCase):
             (node.data / "lost+found").mkdir(0o700)
         self.form(b)
         b.await_rows("1")
+        self.assertEqual(
+            "0", a.sql("SELECT COUNT(*) FROM information_schema.schemata WHERE schema_name LIKE '%lost%'")
+        )
         a.status(a)
         a.run("./backup")
         self.assertEqual("1", self.rows_of_copy(a, "latest"))

@@ -26,7 +26,6 @@ public record BackupTool(Instance db) {
         "mariadb-backup",
         "--defaults-file=" + new Configuration(db).file(),
         "--backup",
-        "--databases-exclude=" + DataDirectory.LOST_AND_FOUND,
         "--socket=" + db.read(Marker.SOCKET),
         "--user=" + Processes.user(),
         "--target-dir=" + folder);

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 /** What the data directory holds, and how a complete copy takes its place. */
 public record DataDirectory(Instance db) {
   /** It belongs to root if the data directory is a mount point. */
-  static final String LOST_AND_FOUND = "lost+found";
+  private static final String LOST_AND_FOUND = "lost+found";
 
   /** MariaDB 11.8 makes the last one beside its binary log. */
   private static final List<String> SYSTEM_FOLDERS =
@@ -232,7 +232,9 @@ public record DataDirectory(Instance db) {
       Path former = db.state(folders.get(1));
       Disk.makeFolder(former);
       moveDatabase(db.data(), former);
-      boolean isUnused = !Files.exists(Marker.KOI_MEMBER.in(former)) && !hasUserSchema(former);
+      boolean isUnused =
+          !Files.exists(Marker.KOI_MEMBER.in(former))
+              && !(Files.isDirectory(former.resolve("mysql")) && hasUserSchema(former));
       if (isUnused) {
         Disk.delete(Marker.KOI_EXPIRES.in(former)); // the master has none of its files
       }

@@ -83,6 +83,7 @@ public final class OptionFile {
     lines.add(option("port", call.require("MARIADB_PORT")));
     lines.add(option("bind_address", call.get("LISTEN", "*")));
     lines.add("ignore_db_dirs=.koi");
+    lines.add("ignore_db_dirs=lost+found"); // mariadb-backup then skips it too
     for (String part : List.of("cert", "key", "ca")) {
       String file = call.get("TLS_" + part.toUpperCase(Locale.ROOT));
       if (!file.isEmpty()) {

@@ -57,6 +57,17 @@ class DataDirectoryTest {
   }
 
   @Test
+  void schemasWithoutTheSystemTablesAreKeptAndDoNotExpire() throws IOException {
+    createFile("shop/orders.ibd");
+    createFile(".koi/new/mysql/db.opt");
+    createFile(".koi/old-1/koi_expires");
+    instance("").store(Marker.INSTALLING, "new old-1");
+    new DataDirectory(instance("")).finishInstalling();
+    assertThat(data.resolve(".koi/old-1/shop/orders.ibd")).exists();
+    assertThat(data.resolve(".koi/old-1/koi_expires")).doesNotExist();
+  }
+
+  @Test
   void theServersFolderForTheBinaryLogsCacheIsNoSchema() throws IOException {
     DataDirectory directory = new DataDirectory(instance(""));
     Files.createDirectory(data.resolve("mysql"));
