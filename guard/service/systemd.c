@@ -144,7 +144,9 @@ static int start_with_triggers(const char *name, uint64_t timeout) {
   }
   exchange_stamps(&units, true);
   for (const struct unit *unit = units.items; down && unit < units.items + units.count; unit++) {
-    if (strcmp(unit->active, "failed") == 0) reset_failed(unit->name); /* it may be at its start limit */
+    /* It may be at its start limit, and systemd 252 keeps its count after a stop between two runs. */
+    bool has_count = is_down(unit) && unit->restarts > 0;
+    if (strcmp(unit->active, "failed") == 0 || has_count) reset_failed(unit->name);
   }
   for (const struct unit *unit = units.items; down && unit < units.items + units.count; unit++) {
     bool wanted = unit->relation == TRIGGER && is_down(unit) && strncmp(unit->file_state, "enabled", 7) == 0;

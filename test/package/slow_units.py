@@ -184,6 +184,19 @@ class UnitsTest(unittest.TestCase):
         self.assertEqual([91, 91, 1], [each.returncode for each in checks])
         self.assertRegex(checks[1].stdout, r"KOI_NOTICE \[SYSTEMD_UNIT_RESTARTED\] .* 2 times")
 
+    def test_restarts_before_a_stop_do_not_count_after_the_next_start(self):
+        text = "[Service]\nExecStart=/bin/sleep 7001\nRestart=always\nRestartSec=3\n"
+        # The target keeps the unit loaded.
+        self.install({".service": text, ".target": "[Unit]\nWants=NAME.service\n"}, f"{self.name}.target")
+        for _ in range(2):
+            eventually(self.sleepers, "it runs")
+            self.kill_sleepers()
+            eventually(lambda: "auto-restart" in self.node.run(f"systemctl show {self.unit}"), "it has ended")
+        self.assertEqual(0, self.service("stop").returncode)
+        self.assertEqual(0, self.service("start").returncode)
+        checked = self.service("monitor")
+        self.assertEqual((91, False), (checked.returncode, "RESTARTED" in checked.stdout))
+
     def test_a_unit_that_hangs_on_its_way_up_or_down_is_a_problem(self):
         text = f"[Service]\nType=notify\nTimeoutStartSec=infinity\n{STUBBORN}"
         self.install({".service": text}, start=f"--no-block {self.unit}")

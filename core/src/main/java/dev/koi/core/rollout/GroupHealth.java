@@ -16,6 +16,7 @@ import dev.koi.core.name.GroupName;
 import dev.koi.core.problem.ProblemKind;
 import dev.koi.core.replication.ReplicaReport;
 import java.util.List;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -94,18 +95,27 @@ record GroupHealth(State state, String why) {
     return state == State.HEALTHY || state == State.IMPAIRED;
   }
 
-  /** Without those of ranking checks, which {@link HealthChecks} judges by themselves. */
-  static List<String> problems(GroupReport report) {
+  /** Whether its database waits for a restore, and nothing is wrong but that it cannot archive. */
+  static boolean onlyAwaitsRestore(@Nullable GroupReport report) {
+    return report != null
+        && report.problems().stream()
+            .anyMatch(each -> each.finding().code().equals("DATABASE_AWAITS_RESTORE"))
+        && faults(report).allMatch(each -> each.finding().code().equals("MARIADB_ARCHIVE_FAILING"));
+  }
 
+  static List<String> problems(GroupReport report) {
+    return faults(report).map(ServiceProblem::text).toList();
+  }
+
+  /** Without those of ranking checks, which {@link HealthChecks} judges by themselves. */
+  private static Stream<ServiceProblem> faults(GroupReport report) {
     return report.problems().stream()
         .filter(each -> each.impact() != ServiceProblem.Impact.NOTICE)
         .filter(each -> !each.is(ProblemKind.RANKING_CHECK_FAILING))
         // An edit says nothing about how a service runs.
         .filter(each -> !each.is(ProblemKind.DEFINITION_EDITED))
         .filter(each -> !each.is(ProblemKind.SERVICE_WAITING))
-        .filter(each -> !each.is(ProblemKind.SERVICE_AWAITS_RESTORE))
-        .map(ServiceProblem::text)
-        .toList();
+        .filter(each -> !each.is(ProblemKind.SERVICE_AWAITS_RESTORE));
   }
 
   private static boolean isWorking(GroupReport report) {

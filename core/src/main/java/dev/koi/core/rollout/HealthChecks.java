@@ -232,14 +232,8 @@ final class HealthChecks {
   private boolean isAcceptable(RolloutTurn turn, GroupHealth health, GroupName group, Peer peer) {
     return health.serves()
         && (before.allows(health.state(), group, peer.id())
-            || (turn.procedure.toleratesPriorFaults() && awaitsRestore(group, peer)));
-  }
-
-  /** Such a database may have a problem until its restore, which waits for the roll-out's end. */
-  private static boolean awaitsRestore(GroupName group, Peer peer) {
-    return Stream.ofNullable(peer.group(group))
-        .flatMap(report -> report.problems().stream())
-        .anyMatch(problem -> problem.finding().code().equals("DATABASE_AWAITS_RESTORE"));
+            || (turn.procedure.toleratesPriorFaults()
+                && GroupHealth.onlyAwaitsRestore(peer.group(group))));
   }
 
   /**

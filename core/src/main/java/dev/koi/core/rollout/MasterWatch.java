@@ -65,6 +65,7 @@ final class MasterWatch {
     }
     return restarts(group, peer).stream()
         .filter(each -> !trial.restarts().contains(each))
+        .map(text -> text + "; if it is meant to end, give a shorter --settle")
         .findFirst()
         .orElse(null);
   }

@@ -56,8 +56,10 @@ final class PlayedNode {
     NOTICE,
     /** systemd has restarted the unit of web. */
     RESTARTED,
-    /** It names a problem, and its database waits for a restore. */
+    /** Its database waits for a restore, and cannot archive. */
     UNRESTORED,
+    /** Its database waits for a restore, and it names another problem. */
+    UNRESTORED_AND_IMPAIRED,
     /** The group is not reported. */
     MISSING,
     /** The report lists no service. */
@@ -205,6 +207,7 @@ final class PlayedNode {
               NOTICE,
               RESTARTED,
               UNRESTORED,
+              UNRESTORED_AND_IMPAIRED,
               MISSING,
               EMPTY,
               ALONE,
@@ -245,7 +248,11 @@ final class PlayedNode {
                 Condition.UNRESTORED,
                 List.of(
                     problem("DATABASE_AWAITS_RESTORE", Severity.NOTICE, "web is empty"),
-                    problem("MARIADB_ARCHIVE_FAILING", Severity.WARNING, "web does not archive")))
+                    problem("MARIADB_ARCHIVE_FAILING", Severity.WARNING, "web does not archive")),
+                Condition.UNRESTORED_AND_IMPAIRED,
+                List.of(
+                    problem("DATABASE_AWAITS_RESTORE", Severity.NOTICE, "web is empty"),
+                    problem("SLOW", Severity.WARNING, "web is slow")))
             .getOrDefault(condition, List.of());
     ServiceProblem.Impact impact =
         Map.of(
