@@ -39,7 +39,7 @@ static bool is_in_restart_loop(const struct unit *unit) {
   return was_restarted(unit, LOOP_RESTARTS, LOOP_SECONDS);
 }
 
-/* The text changes with each restart, by which a roll-out notices a crash between two checks. */
+/* By this notice a roll-out learns of a crash between two checks. */
 static void report_restarts(const struct unit *unit) {
   printf("KOI_NOTICE [SYSTEMD_UNIT_RESTARTED] The unit %s has ended, and systemd has restarted it %" PRIu64
       " time%s\n", unit->name, unit->restarts, unit->restarts == 1 ? "" : "s");

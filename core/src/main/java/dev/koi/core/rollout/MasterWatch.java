@@ -1,10 +1,13 @@
 package dev.koi.core.rollout;
 
 import dev.koi.core.heard.Peer;
+import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.name.Epoch;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
+import dev.koi.core.problem.Finding;
+import dev.koi.core.problem.Subjects;
 import dev.koi.core.time.Moment;
 import java.time.Duration;
 import java.util.List;
@@ -18,10 +21,11 @@ import org.jspecify.annotations.Nullable;
 /** Watches each group of a {@link RolloutOptions.Watch} on its changed master, once. */
 final class MasterWatch {
 
-  /** A unit's check gives this notice, with another text after each restart by systemd. */
+  /** A unit's check gives this notice for some time after a restart by systemd. */
   private static final String RESTARTED = "SYSTEMD_UNIT_RESTARTED";
 
-  private record Trial(NodeId node, Epoch epoch, Moment since, List<String> restarts) {}
+  /** It notes the services that had the notice already. */
+  private record Trial(NodeId node, Epoch epoch, Moment since, List<Subjects> restarted) {}
 
   private final Set<GroupName> unproven = new TreeSet<>();
   private final Map<GroupName, Trial> trials = new TreeMap<>();
@@ -41,7 +45,8 @@ final class MasterWatch {
     }
     Trial trial = trials.get(group);
     if (trial == null || !trial.epoch().equals(epoch)) {
-      trial = new Trial(master.id(), epoch, now, restarts(group, master));
+      List<Subjects> restarted = restarts(group, master).map(Finding::subjects).toList();
+      trial = new Trial(master.id(), epoch, now, restarted);
       trials.put(group, trial);
     }
     if (now.since(trial.since()).compareTo(time) >= 0) {
@@ -63,18 +68,18 @@ final class MasterWatch {
     if (ago != null && ago.compareTo(now.since(trial.since())) < 0) {
       return "`koi failures` has the cause";
     }
-    return restarts(group, peer).stream()
-        .filter(each -> !trial.restarts().contains(each))
-        .map(text -> text + "; if it is meant to end, give a shorter --settle")
+    return restarts(group, peer)
+        .filter(each -> !trial.restarted().contains(each.subjects()))
+        .map(each -> each.text() + "; if it is meant to end, give a shorter --settle")
         .findFirst()
         .orElse(null);
   }
 
-  private static List<String> restarts(GroupName group, Peer peer) {
-    return Stream.ofNullable(peer.group(group))
-        .flatMap(report -> report.problems().stream())
-        .filter(problem -> problem.finding().code().equals(RESTARTED))
-        .map(ServiceProblem::text)
-        .toList();
+  private static Stream<Finding> restarts(GroupName group, Peer peer) {
+    GroupReport report = peer.group(group);
+    List<ServiceProblem> problems = report == null ? List.of() : report.problems();
+    return problems.stream()
+        .map(ServiceProblem::finding)
+        .filter(finding -> finding.code().equals(RESTARTED));
   }
 }
