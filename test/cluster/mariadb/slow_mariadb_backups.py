@@ -67,13 +67,13 @@ class BackupTest(ScriptsCase):
         a.run("./backup")
         self.assertEqual("1", self.rows_of_copy(a, "latest"))
 
-    def test_a_folder_beside_the_schemas_gives_no_position_and_must_be_readable(self):
+    def test_a_folder_beside_the_schemas_gives_no_position_and_should_be_readable(self):
         a, logs = self.a, self.a.data / "logs"
         with a.start_by_hand():
             logs.mkdir(0o700)
-        self.assertIn(f"mysql cannot read {logs}", a.run("./check", code=1))
+        self.assertRegex(a.run("./check"), f"KOI_CAUTION .* mysql cannot read {re.escape(str(logs))}")
         shutil.chown(logs, "mysql")
-        a.run("./check")
+        self.assertNotIn("KOI_CAUTION", a.run("./check"))
         a.run("./start")
         self.assertEqual(0, a.position())
 

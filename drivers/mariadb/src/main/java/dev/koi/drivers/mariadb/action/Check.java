@@ -19,7 +19,6 @@ import dev.koi.drivers.mariadb.plan.SettingsRules;
 import dev.koi.drivers.mariadb.plan.TlsRules;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -52,14 +51,8 @@ public record Check(Instance db) {
       refuse(
           "%s has the data in %s. Give data=%s.".formatted(configuration.source(), named, named));
     }
-    List<String> obstacles = new ArrayList<>(SettingsRules.standbyObstacles(options, db.call()));
-    new DataDirectory(db)
-        .unreadableFolder()
-        .map(folder ->
-            "%s cannot read %s, so no standby can copy the data. Change its owner, or move it away."
-                .formatted(Processes.user(), folder))
-        .ifPresent(obstacles::add);
-    for (String obstacle : obstacles) {
+    new DataDirectory(db).unreadableFolder().ifPresent(this::warnOfUnreadable);
+    for (String obstacle : SettingsRules.standbyObstacles(options, db.call())) {
       if (!db.has(Marker.KOI_MEMBER)) {
         refuse(obstacle);
       }
@@ -71,6 +64,15 @@ public record Check(Instance db) {
               "The rows of encrypted tables are not encrypted in the binary log, the relay log and"
                   + " their archive. Backups do not include the keys.");
     }
+  }
+
+  /** A single server without backups works with such a folder. */
+  private void warnOfUnreadable(Path folder) {
+    db.out()
+        .line(
+            "KOI_CAUTION can have no standby and no backup while %s cannot read %s."
+                    .formatted(Processes.user(), folder)
+                + " Change the folder's owner, or move it away.");
   }
 
   /** Has the server itself judge the settings. */
