@@ -9,6 +9,7 @@ import dev.koi.core.drill.DrillProgress;
 import dev.koi.core.drill.DrillResult;
 import dev.koi.core.drill.DrillStep;
 import dev.koi.core.elector.Situation;
+import dev.koi.core.heard.Heard;
 import dev.koi.core.heard.Peer;
 import dev.koi.core.name.GroupName;
 import dev.koi.core.name.NodeId;
@@ -98,6 +99,20 @@ final class PlayedDrill {
     return why instanceof RolloutFailure.DrillFailed(DrillResult result)
         ? drill.failed(result)
         : drill.stopped(((RolloutFailure.DrillStopped) why).returns());
+  }
+
+  /** What each result of the drill is bound to. */
+  static List<String> proofs(Operation operation, Heard heard) {
+    return operation.drill().results().stream()
+        .map(result -> {
+          Peer peer = heard.called(result.node()).getFirst();
+          return Map.of(
+                      DrillResult.fingerprint(peer, operation.group()), "the services of ",
+                      DrillResult.machineFingerprint(peer, operation.group()), "the machine ")
+                  .getOrDefault(result.service(), "nothing of ")
+              + result.node();
+        })
+        .toList();
   }
 
   static String words(Drill drill) {

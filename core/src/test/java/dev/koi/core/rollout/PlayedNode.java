@@ -5,10 +5,12 @@ import dev.koi.core.agreed.GroupState;
 import dev.koi.core.agreed.HighWater;
 import dev.koi.core.message.Action;
 import dev.koi.core.message.Card;
+import dev.koi.core.message.GroupDigests;
 import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Held;
 import dev.koi.core.message.NodeState;
 import dev.koi.core.message.RankingCheck;
+import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.message.ServiceProblem;
 import dev.koi.core.message.ServiceReport;
 import dev.koi.core.message.ServiceState;
@@ -95,7 +97,7 @@ final class PlayedNode {
 
   /**
    * silent, planning, stale (its reports lag behind its steps), stuck, forgetful, blocks,
-   * suspended, resumed, votes (its probe of db on a fails).
+   * suspended, resumed, votes (its probe of db on a fails), digests (it reports those of web).
    */
   final Set<String> flags = new TreeSet<>();
 
@@ -287,6 +289,7 @@ final class PlayedNode {
                 ReplicaReport.State.IDLE)
             .get(condition);
     ReplicationPolicy policy = new ReplicationPolicy(1, flags.contains("blocks"), true, true, null);
+    var digest = new ServiceDigest(WEB, false, 1, new TreeMap<>(), new TreeMap<>(), List.of());
     return new GroupReport(
             group,
             shown,
@@ -309,6 +312,7 @@ final class PlayedNode {
         .with(
             replica == null
                 ? null
-                : new ReplicaReport(policy, replica, state.epoch(), null, false, null, null));
+                : new ReplicaReport(policy, replica, state.epoch(), null, false, null, null))
+        .with(new GroupDigests(0, 0, flags.contains("digests") ? List.of(digest) : List.of()));
   }
 }

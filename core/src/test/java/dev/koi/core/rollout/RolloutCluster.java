@@ -70,7 +70,7 @@ import java.util.stream.Stream;
  *   runs b for-good                      a failure of that change is not taken back
  *   failed                               it fails; then the cautions of the plans that follow it
  *   probed G                             what the votes of failing probes lead to
- *   steps | health G | +MS
+ *   steps | proofs | health G | +MS
  * </pre>
  *
  * The end of a roll-out clears the plans, and stops the clock.
@@ -122,6 +122,7 @@ final class RolloutCluster {
       case "failed" -> failForGood();
       case "drill" -> beginDrill(w);
       case "part" -> drill.direct(w);
+      case "proofs" -> said.addAll(PlayedDrill.proofs(target.operation(), heard));
       case "health" -> health(new GroupName(w[1]));
       case "probed" -> probed(new GroupName(w[1]));
       case "move" -> commit(new Change.Steered(new GroupName(w[1]), false, Cast.node(w[2])));
@@ -254,7 +255,15 @@ final class RolloutCluster {
           node.flags.add(w[1]);
           heard = heard.silenced(Cast.node(node.name), now(), SETTINGS.patience());
         }
-        case "planning", "stale", "stuck", "forgetful", "blocks", "suspended", "resumed", "votes" ->
+        case "planning",
+            "stale",
+            "stuck",
+            "forgetful",
+            "blocks",
+            "suspended",
+            "resumed",
+            "votes",
+            "digests" ->
             node.flags.add(w[1]);
         default -> throw new IllegalArgumentException(w[1]);
       }
