@@ -185,13 +185,17 @@ class UnitsTest(unittest.TestCase):
         self.assertRegex(checks[1].stdout, r"KOI_NOTICE \[SYSTEMD_UNIT_RESTARTED\] .* 2 times")
 
     def test_restarts_before_a_stop_do_not_count_after_the_next_start(self):
-        text = "[Service]\nExecStart=/bin/sleep 7001\nRestart=always\nRestartSec=3\n"
+        text = "[Service]\nExecStart=/bin/sleep 7001\nRestart=always\nRestartSec=0\n"
         # The target keeps the unit loaded.
         self.install({".service": text, ".target": "[Unit]\nWants=NAME.service\n"}, f"{self.name}.target")
-        for _ in range(2):
-            eventually(self.sleepers, "it runs")
-            self.kill_sleepers()
-            eventually(lambda: "auto-restart" in self.node.run(f"systemctl show {self.unit}"), "it has ended")
+        eventually(self.sleepers, "it runs")
+        self.kill_sleepers()
+        eventually(lambda: "NRestarts=1" in self.node.run(f"systemctl show {self.unit}"), "it has restarted")
+        eventually(self.sleepers, "it runs again")
+        # The stop must find it waiting for the next restart.
+        self.install({".service": text.replace("RestartSec=0", "RestartSec=1h")})
+        self.kill_sleepers()
+        eventually(lambda: "auto-restart" in self.node.run(f"systemctl show {self.unit}"), "it has ended")
         self.assertEqual(0, self.service("stop").returncode)
         self.assertEqual(0, self.service("start").returncode)
         checked = self.service("monitor")
