@@ -9,9 +9,9 @@ import dev.koi.drivers.kit.io.Processes;
 import dev.koi.drivers.mariadb.facts.ServerOptions;
 import dev.koi.drivers.mariadb.io.Configuration;
 import dev.koi.drivers.mariadb.io.Connection;
-import dev.koi.drivers.mariadb.io.DataDirectory;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.Marker;
+import dev.koi.drivers.mariadb.io.OtherFolders;
 import dev.koi.drivers.mariadb.io.OwnerAccount;
 import dev.koi.drivers.mariadb.io.Repository;
 import dev.koi.drivers.mariadb.io.Server;
@@ -51,7 +51,7 @@ public record Check(Instance db) {
       refuse(
           "%s has the data in %s. Give data=%s.".formatted(configuration.source(), named, named));
     }
-    new DataDirectory(db).unreadableFolder().ifPresent(this::warnOfUnreadable);
+    new OtherFolders(db).unreadable().ifPresent(this::warnOfUnreadable);
     for (String obstacle : SettingsRules.standbyObstacles(options, db.call())) {
       if (!db.has(Marker.KOI_MEMBER)) {
         refuse(obstacle);
@@ -67,12 +67,11 @@ public record Check(Instance db) {
   }
 
   /** A single server without backups works with such a folder. */
-  private void warnOfUnreadable(Path folder) {
+  private void warnOfUnreadable(String cause) {
     db.out()
         .line(
-            "KOI_CAUTION can have no standby and no backup while %s cannot read %s."
-                    .formatted(Processes.user(), folder)
-                + " Change the folder's owner, or move it away.");
+            "KOI_CAUTION can have no standby and no backup while %s (%s)"
+                .formatted(cause, OtherFolders.ADVICE));
   }
 
   /** Has the server itself judge the settings. */

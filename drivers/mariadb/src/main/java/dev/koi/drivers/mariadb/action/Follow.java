@@ -18,6 +18,7 @@ import dev.koi.drivers.mariadb.io.History;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.Marker;
 import dev.koi.drivers.mariadb.io.Master;
+import dev.koi.drivers.mariadb.io.OtherFolders;
 import dev.koi.drivers.mariadb.io.OwnLogin;
 import dev.koi.drivers.mariadb.io.Programs;
 import dev.koi.drivers.mariadb.io.Replication;
@@ -207,6 +208,7 @@ public final class Follow {
 
   private void replace(RejoinPlan plan) {
     db.out().line("Copying the master, because " + plan.reason());
+    new OtherFolders(db).requireMovable();
     server.stop();
     Instance explaining = new Instance(db.call(), db.out().explainingProgress(plan::reason));
     Path copy = new Cloner(explaining, master).fetch();

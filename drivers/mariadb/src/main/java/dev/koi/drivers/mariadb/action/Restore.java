@@ -6,6 +6,7 @@ import dev.koi.drivers.mariadb.io.DataDirectory;
 import dev.koi.drivers.mariadb.io.FormerDirectories;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.Marker;
+import dev.koi.drivers.mariadb.io.OtherFolders;
 import dev.koi.drivers.mariadb.io.PrivateServer;
 import dev.koi.drivers.mariadb.io.Restorer;
 import dev.koi.drivers.mariadb.io.Server;
@@ -29,6 +30,7 @@ public record Restore(Instance db) {
   }
 
   private Restorer planned() {
+    new OtherFolders(db).requireMovable();
     Restorer restorer = Restorer.planned(db, true);
     restorer.requireRoom(db.data());
     return restorer;

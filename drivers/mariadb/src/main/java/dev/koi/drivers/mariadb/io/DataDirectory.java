@@ -1,5 +1,7 @@
 package dev.koi.drivers.mariadb.io;
 
+import static dev.koi.drivers.mariadb.io.OtherFolders.LOST_AND_FOUND;
+
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.contract.Text;
 import dev.koi.drivers.kit.io.Command;
@@ -22,9 +24,6 @@ import java.util.stream.Stream;
 
 /** What the data directory holds, and how a complete copy takes its place. */
 public record DataDirectory(Instance db) {
-  /** It belongs to root if the data directory is a mount point. */
-  private static final String LOST_AND_FOUND = "lost+found";
-
   /** MariaDB 11.8 makes the last one beside its binary log. */
   private static final List<String> SYSTEM_FOLDERS =
       List.of("mysql", "sys", "performance_schema", LOST_AND_FOUND, "#binlog_cache_files");
@@ -63,14 +62,6 @@ public record DataDirectory(Instance db) {
     return Files.isReadable(folder)
         && (Disk.hasContent(folder.resolve("db.opt"))
             || Disk.anyName(folder, file -> file.endsWith(".frm") || file.endsWith(".ibd")));
-  }
-
-  /** A folder that could hold a schema, and that can be neither copied nor set aside. */
-  public Optional<Path> unreadableFolder() {
-    return Disk.list(db.data()).stream()
-        .filter(each -> !Disk.name(each).startsWith(".") && !each.endsWith(LOST_AND_FOUND))
-        .filter(each -> Files.isDirectory(each) && !Files.isReadable(each))
-        .findFirst();
   }
 
   private static boolean hasUserFolder(Path data, Predicate<Path> counts) {
@@ -212,6 +203,7 @@ public record DataDirectory(Instance db) {
 
   /** Sets the present data aside, and moves the copy in. The server must be stopped. */
   public void install(Path copy, boolean expires) {
+    new OtherFolders(db).requireMovable();
     Path former = new FormerDirectories(db).newName();
     Disk.makeFolder(former);
     if (expires) {
@@ -228,10 +220,11 @@ public record DataDirectory(Instance db) {
     }
     List<String> folders = Text.words(db.read(Marker.INSTALLING));
     Path copy = db.state(folders.getFirst());
+    List<String> staying = foldersThatStay(copy);
     if (folders.size() > 1) {
       Path former = db.state(folders.get(1));
       Disk.makeFolder(former);
-      moveDatabase(db.data(), former);
+      moveDatabase(db.data(), former, staying);
       boolean isUnused =
           !Files.exists(Marker.KOI_MEMBER.in(former))
               && !(Files.isDirectory(former.resolve("mysql")) && hasUserSchema(former));
@@ -245,9 +238,18 @@ public record DataDirectory(Instance db) {
         db.out().line("The former data is in " + former);
       }
     }
-    moveDatabase(copy, db.data());
+    moveDatabase(copy, db.data(), staying);
     db.clear(Marker.REINIT, Marker.INSTALLING);
     Disk.deleteTree(copy);
+  }
+
+  /** The ignored ones without tables. No copy brings their files back, so they must not expire. */
+  private List<String> foldersThatStay(Path copy) {
+    return new OtherFolders(db)
+        .ignored().stream()
+            .filter(name -> Files.isDirectory(db.data().resolve(name)))
+            .filter(name -> !isSchema(db.data().resolve(name)) && !isSchema(copy.resolve(name)))
+            .toList();
   }
 
   /** Of a directory without a user's folder: all that it holds is the server's or the driver's. */
@@ -262,9 +264,10 @@ public record DataDirectory(Instance db) {
                         || SERVER_FILE.matcher(Disk.name(file)).matches())));
   }
 
-  private static void moveDatabase(Path from, Path to) {
+  private static void moveDatabase(Path from, Path to, List<String> staying) {
     for (String name : Disk.names(from)) {
-      if (!name.startsWith(".") && !name.equals(LOST_AND_FOUND) && !name.matches("debian-.*flag")) {
+      boolean stays = staying.contains(name) || name.equals(LOST_AND_FOUND);
+      if (!stays && !name.startsWith(".") && !name.matches("debian-.*flag")) {
         Disk.rename(from.resolve(name), to.resolve(name));
       }
     }

@@ -60,6 +60,8 @@ public enum Marker {
   AWAITS_RESTORE,
   /** Whether another cluster or service had claimed that folder at the last look. */
   FOREIGN_REPOSITORY,
+  /** Which folder of the data directory was unreadable at the last look. */
+  UNREADABLE_FOLDER,
   /** The probe was set up on this primary. */
   PROBED,
   /** A hard link to the index of the relay log that the driver has begun. */

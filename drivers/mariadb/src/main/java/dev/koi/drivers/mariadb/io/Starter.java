@@ -146,7 +146,12 @@ public record Starter(Instance db) {
     db.note(Marker.SOCKET, configuration.socket(options));
     db.clear(Marker.PENDING, Marker.SURVEY, Marker.ASSIGNMENT, Marker.UNPROTECTED);
     db.clear(Marker.PROMOTION, Marker.ARCHIVE_ERROR, Marker.LAST_BACKUP, Marker.RAISED_LIMIT);
-    db.clear(Marker.PROBED, Marker.RELAY_INDEX, Marker.SOURCE_ID, Marker.AWAITS_RESTORE);
+    db.clear(
+        Marker.PROBED,
+        Marker.RELAY_INDEX,
+        Marker.SOURCE_ID,
+        Marker.AWAITS_RESTORE,
+        Marker.UNREADABLE_FOLDER);
     db.conditions().clearAll();
 
     List<String> statements = ownLogin();
