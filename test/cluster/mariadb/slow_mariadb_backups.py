@@ -77,38 +77,49 @@ class BackupTest(ScriptsCase):
         a.run("./start")
         self.assertEqual(0, a.position())
 
-    def test_a_folder_of_root_is_named_before_a_server_stops_for_a_copy(self):
-        a, b = self.a, self.b
-        self.form(b)
+    def test_a_schema_of_root_is_named_before_a_restore_stops_the_server(self):
+        a, schema = self.a, self.a.data / "app"
+        self.form()
         a.status(a)
         a.run("./backup")
-        for node in (a, b):
-            (node.data / "dumps").mkdir(0o755)
-        said = a.run("./restore", code=1, KOI_RESTORE="check", KOI_RESTORE_TO="latest")
-        self.assertIn(f"mysql cannot move {a.data}/dumps", said)
-        self.assertIn(f"mysql cannot move {b.data}/dumps", b.run("./reinit", code=1))
-        a.insert(2)
-        b.await_rows("1 2")
-        (a.data / "dumps").chmod(0o700)
-        self.assertIn(f"mysql cannot read {a.data}/dumps", a.run("./backup", code=1))
-        a.await_status(a, "MARIADB_UNREADABLE_FOLDER")
+        shutil.chown(schema, "root")
+        # The second one is known to be a schema only from the restored copy.
+        for stage, mode in (("check", 0o755), ("prepare", 0o700)):
+            schema.chmod(mode)
+            said = a.run("./restore", code=1, KOI_RESTORE=stage, KOI_RESTORE_TO="latest", KOI_RESTORE_ID="1")
+            self.assertIn(f"mysql cannot move {schema}", said)
 
-    def test_ignored_folders_stay_in_place_when_a_copy_replaces_the_data(self):
+    def test_an_unreadable_folder_is_a_problem_unless_the_running_server_ignores_it(self):
+        a, options = self.a, self.folder / "my.cnf"
+        options.write_text(options.read_text() + "ignore-db-dir = one,two\n")
+        (a.data / "two").mkdir(0o700)
+        self.assertNotIn("KOI_CAUTION", a.run("./check"))
+        self.form()
+        a.status(a)
+        a.run("./backup")
+        (a.data / "three").mkdir(0o700)
+        options.write_text(options.read_text() + "ignore_db_dirs = three\n")
+        self.assertIn(f"mysql cannot read {a.data}/three", a.run("./backup", code=1))
+        a.await_status(a, "MARIADB_UNREADABLE_FOLDER")
+        shutil.chown(a.data / "three", "mysql")
+        a.await_status(a, "MARIADB_UNREADABLE_FOLDER", present=False)
+
+    def test_folders_without_tables_stay_in_place_when_a_copy_replaces_the_data(self):
         a = self.a
         self.form()
-        (a.data / "dumps").mkdir(0o755)  # the backup has it, as an empty schema
+        (a.data / "dumps").mkdir(0o755)  # the backup has it, without its file
         a.status(a)
         a.run("./backup")
-        with (self.folder / "my.cnf").open("a") as file:
-            file.write("ignore_db_dirs = dumps\nignore_db_dirs = notes\n")
-        (a.data / "notes").mkdir()
-        shutil.chown(a.data / "notes", "mysql")
-        files = [a.data / folder / "file" for folder in ("dumps", "notes")]
+        for name in ("private", "notes", "#rocksdb"):
+            (a.data / name).mkdir(0o700)
+        for name in ("notes", "#rocksdb"):
+            shutil.chown(a.data / name, "mysql")
+        files = [a.data / name / "file" for name in ("dumps", "private", "notes", "#rocksdb")]
         for file in files:
             file.write_text("mine")
         for stage in ("check", "prepare", "install"):
             a.run("./restore", KOI_RESTORE=stage, KOI_RESTORE_TO="latest", KOI_RESTORE_ID="1")
-        self.assertEqual(["mine", "mine"], [file.read_text() for file in files])
+        self.assertEqual([True, True, True, False], [file.exists() for file in files])
         self.assertTrue((a.data / "app/written.ibd").exists())
 
     def test_an_empty_database_waits_for_a_restore_from_the_folder_of_another_cluster(self):

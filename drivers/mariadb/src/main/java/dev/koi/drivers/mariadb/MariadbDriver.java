@@ -25,7 +25,6 @@ import dev.koi.drivers.mariadb.io.FormerDirectories;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.KeptConnection;
 import dev.koi.drivers.mariadb.io.Marker;
-import dev.koi.drivers.mariadb.io.OtherFolders;
 import dev.koi.drivers.mariadb.io.OwnLogin;
 import dev.koi.drivers.mariadb.io.Server;
 import dev.koi.drivers.mariadb.io.UnflushedLog;
@@ -68,7 +67,6 @@ public final class MariadbDriver implements Driver {
       case "validate" -> new Check(db).settings();
       case "hand-back" -> new HandBack(db).run();
       case "reinit" -> {
-        new OtherFolders(db).requireMovable();
         Disk.makeFolder(db.state());
         db.set(Marker.REINIT);
       }

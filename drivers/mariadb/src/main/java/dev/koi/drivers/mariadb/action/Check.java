@@ -51,7 +51,9 @@ public record Check(Instance db) {
       refuse(
           "%s has the data in %s. Give data=%s.".formatted(configuration.source(), named, named));
     }
-    new OtherFolders(db).unreadable().ifPresent(this::warnOfUnreadable);
+    new OtherFolders(db)
+        .unreadable(() -> judged(options, false).get("ignore_db_dirs"))
+        .ifPresent(this::warnOfUnreadable);
     for (String obstacle : SettingsRules.standbyObstacles(options, db.call())) {
       if (!db.has(Marker.KOI_MEMBER)) {
         refuse(obstacle);

@@ -208,7 +208,7 @@ public final class Follow {
 
   private void replace(RejoinPlan plan) {
     db.out().line("Copying the master, because " + plan.reason());
-    new OtherFolders(db).requireMovable();
+    new OtherFolders(db).requireMovable(db.state(Cloner.FOLDER));
     server.stop();
     Instance explaining = new Instance(db.call(), db.out().explainingProgress(plan::reason));
     Path copy = new Cloner(explaining, master).fetch();

@@ -30,7 +30,7 @@ public record Restore(Instance db) {
   }
 
   private Restorer planned() {
-    new OtherFolders(db).requireMovable();
+    new OtherFolders(db).requireMovable(db.state(FOLDER));
     Restorer restorer = Restorer.planned(db, true);
     restorer.requireRoom(db.data());
     return restorer;
@@ -44,6 +44,7 @@ public record Restore(Instance db) {
     Path work = data.emptyFolder("restoring");
     try {
       data.enrol(copy, restorer.restore(copy, work).state());
+      new OtherFolders(db).requireMovable(copy);
       Instance.store(Marker.KOI_RESTORED.in(copy), db.call().require("KOI_RESTORE_ID") + "\n");
       Disk.deleteTree(work);
     } catch (Failure e) {

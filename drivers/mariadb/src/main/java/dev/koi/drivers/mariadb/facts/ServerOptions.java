@@ -6,12 +6,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** The options of the administrator's files, as {@code mariadbd --print-defaults} lists them. */
 public record ServerOptions(Map<String, String> values) {
-  /** Each use adds one name, and an empty one clears them. The names are joined by slashes. */
-  private static final String IGNORED = "ignore_db_dirs";
 
   public static ServerOptions parse(String output) {
     if (!output.contains("would have been started with the following arguments:")) {
@@ -21,9 +18,7 @@ public record ServerOptions(Map<String, String> values) {
     for (String option : (" " + Text.after(output, "arguments:").strip()).split(" --", -1)) {
       if (!option.isBlank()) {
         String name = name(Text.before(option, "=")).replaceFirst("^loose_", "");
-        String value = option.contains("=") ? Text.after(option, "=").strip() : "ON";
-        boolean adds = name.equals(IGNORED) && !value.isEmpty();
-        values.merge(name, value, (earlier, later) -> adds ? earlier + "/" + later : later);
+        values.put(name, option.contains("=") ? Text.after(option, "=").strip() : "ON");
       }
     }
     return new ServerOptions(values);
@@ -49,10 +44,6 @@ public record ServerOptions(Map<String, String> values) {
 
   public String get(String name) {
     return values.getOrDefault(name, "");
-  }
-
-  public List<String> ignoredFolders() {
-    return Stream.of(get(IGNORED).split("/", -1)).filter(name -> !name.isEmpty()).toList();
   }
 
   public boolean isOn(String name) {

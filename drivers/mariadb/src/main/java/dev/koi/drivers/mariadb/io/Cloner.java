@@ -26,6 +26,8 @@ import java.util.function.Consumer;
  * with a statement that the master's driver sees, and receives it on its own server's port.
  */
 public record Cloner(Instance db, Master master) {
+  public static final String FOLDER = "new";
+
   static final String REQUEST = "DO SLEEP(60), 'koi copy ";
 
   private static final int ANSWER_MILLIS = 30_000;
@@ -34,7 +36,7 @@ public record Cloner(Instance db, Master master) {
   /** The server must be stopped. Returns the folder with the complete copy. */
   public Path fetch() {
     DataDirectory data = new DataDirectory(db);
-    Path copy = data.emptyFolder("new");
+    Path copy = data.emptyFolder(FOLDER);
     String nonce = HexFormat.of().formatHex(new SecureRandom().generateSeed(12));
     try (ServerSocket listener = new ServerSocket();
         Connection request = master.connect(10)) {

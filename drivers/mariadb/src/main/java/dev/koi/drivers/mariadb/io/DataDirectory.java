@@ -58,7 +58,7 @@ public record DataDirectory(Instance db) {
   }
 
   /** A folder for logs is none, although mariadb-backup gives an empty folder an empty db.opt. */
-  private static boolean isSchema(Path folder) {
+  static boolean isSchema(Path folder) {
     return Files.isReadable(folder)
         && (Disk.hasContent(folder.resolve("db.opt"))
             || Disk.anyName(folder, file -> file.endsWith(".frm") || file.endsWith(".ibd")));
@@ -203,7 +203,7 @@ public record DataDirectory(Instance db) {
 
   /** Sets the present data aside, and moves the copy in. The server must be stopped. */
   public void install(Path copy, boolean expires) {
-    new OtherFolders(db).requireMovable();
+    new OtherFolders(db).requireMovable(copy);
     Path former = new FormerDirectories(db).newName();
     Disk.makeFolder(former);
     if (expires) {
@@ -220,7 +220,7 @@ public record DataDirectory(Instance db) {
     }
     List<String> folders = Text.words(db.read(Marker.INSTALLING));
     Path copy = db.state(folders.getFirst());
-    List<String> staying = foldersThatStay(copy);
+    List<String> staying = new OtherFolders(db).staying(copy);
     if (folders.size() > 1) {
       Path former = db.state(folders.get(1));
       Disk.makeFolder(former);
@@ -241,15 +241,6 @@ public record DataDirectory(Instance db) {
     moveDatabase(copy, db.data(), staying);
     db.clear(Marker.REINIT, Marker.INSTALLING);
     Disk.deleteTree(copy);
-  }
-
-  /** The ignored ones without tables. No copy brings their files back, so they must not expire. */
-  private List<String> foldersThatStay(Path copy) {
-    return new OtherFolders(db)
-        .ignored().stream()
-            .filter(name -> Files.isDirectory(db.data().resolve(name)))
-            .filter(name -> !isSchema(db.data().resolve(name)) && !isSchema(copy.resolve(name)))
-            .toList();
   }
 
   /** Of a directory without a user's folder: all that it holds is the server's or the driver's. */

@@ -3,51 +3,72 @@ package dev.koi.drivers.mariadb.io;
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.io.Disk;
 import dev.koi.drivers.kit.io.Processes;
-import dev.koi.drivers.mariadb.plan.SettingsRules;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
-/** The folders in the data directory that the server ignores or cannot use. */
+/** The folders in the data directory that hold no schema, or that the server's user cannot use. */
 public record OtherFolders(Instance db) {
   /** It belongs to root if the data directory is a mount point. */
   static final String LOST_AND_FOUND = "lost+found";
 
-  public static final String ADVICE =
-      "move it away or add it to ignore_db_dirs, or change its owner if it holds a database";
+  public static final String ADVICE = "change its owner, or move it away";
 
-  /** The names in the administrator's ignore_db_dirs. mariadb-backup does not copy them. */
-  List<String> ignored() {
-    List<String> names = new ArrayList<>(new Configuration(db).sourceOptions().ignoredFolders());
-    names.addAll(SettingsRules.settings(db.call()).ignoredFolders());
-    return names;
+  /** Names a folder that makes mariadb-backup fail on the running server. */
+  public Optional<String> unreadable() {
+    return unreadable(() -> {
+      try (Connection session = new Server(db).connect()) {
+        return session.row("SELECT @@ignore_db_dirs AS ignored").text("ignored");
+      }
+    });
   }
 
-  /** Names a folder that could hold a schema, and that mariadb-backup cannot copy. */
-  public Optional<String> unreadable() {
-    return first(Files::isReadable, "read");
+  /** Takes the server's ignore_db_dirs, which the tool splits at commas and skips. */
+  public Optional<String> unreadable(Supplier<String> ignored) {
+    return folders()
+        .filter(each -> !Files.isReadable(each))
+        .filter(each -> !List.of(ignored.get().split(",", -1)).contains(Disk.name(each)))
+        .findFirst()
+        .map(folder -> Processes.user() + " cannot read " + folder);
   }
 
   public void requireReadable() {
     unreadable().ifPresent(this::refuse);
   }
 
-  /** Only who may write to a folder can move it. Call this before a server stops for a copy. */
-  public void requireMovable() {
-    first(each -> Files.isWritable(each) || Files.isSymbolicLink(each), "move")
-        .ifPresent(this::refuse);
+  /**
+   * The names of those that stay in place when this copy replaces the data. No copy has their
+   * files, so they must not expire. The server's own folders, such as #rocksdb, are replaced.
+   */
+  List<String> staying(Path copy) {
+    return folders().filter(each -> stays(each, copy)).map(Disk::name).toList();
   }
 
-  private Optional<String> first(Predicate<Path> isAllowed, String verb) {
+  /**
+   * Only who may write to a folder can move it. If the copy is not made yet, this finds the folders
+   * that any copy would replace.
+   */
+  public void requireMovable(Path copy) {
+    folders()
+        .filter(each -> !Files.isWritable(each) && !Files.isSymbolicLink(each))
+        .filter(each -> !stays(each, copy))
+        .findFirst()
+        .ifPresent(folder -> refuse(Processes.user() + " cannot move " + folder));
+  }
+
+  private static boolean stays(Path folder, Path copy) {
+    return !Disk.name(folder).startsWith("#")
+        && !DataDirectory.isSchema(folder)
+        && !DataDirectory.isSchema(copy.resolve(Disk.name(folder)));
+  }
+
+  private Stream<Path> folders() {
     return Disk.list(db.data()).stream()
         .filter(each -> !Disk.name(each).startsWith(".") && !each.endsWith(LOST_AND_FOUND))
-        .filter(each -> !isAllowed.test(each) && Files.isDirectory(each))
-        .filter(each -> !ignored().contains(Disk.name(each)))
-        .findFirst()
-        .map(folder -> "%s cannot %s %s".formatted(Processes.user(), verb, folder));
+        .filter(Files::isDirectory);
   }
 
   private void refuse(String cause) {

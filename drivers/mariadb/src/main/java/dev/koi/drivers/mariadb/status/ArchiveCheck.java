@@ -84,7 +84,7 @@ record ArchiveCheck(Instance db) {
           .finding(
               Finding.problem(
                       "MARIADB_UNREADABLE_FOLDER",
-                      "No backup or restore can work, because " + cause,
+                      "No backup can be taken, because " + cause,
                       OtherFolders.ADVICE)
                   .fromLevel(7, db.call()));
     }

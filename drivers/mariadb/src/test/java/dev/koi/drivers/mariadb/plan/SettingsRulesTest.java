@@ -82,17 +82,6 @@ class SettingsRulesTest {
   }
 
   @Test
-  void eachIgnoredFolderAddsToThoseSinceTheLastEmptyValue() {
-    ServerOptions options =
-        ServerOptions.parse(
-            """
-            d would have been started with the following arguments:
-            --ignore_db_dirs=a --ignore_db_dirs= --ignore-db-dirs=b c --ignore_db_dirs=d,e
-            """);
-    assertThat(options.ignoredFolders()).containsExactly("b c", "d,e");
-  }
-
-  @Test
   void optionsAndWarningsAreRead() {
     ServerOptions options =
         ServerOptions.parse(
