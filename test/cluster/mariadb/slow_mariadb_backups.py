@@ -83,11 +83,25 @@ class BackupTest(ScriptsCase):
         a.status(a)
         a.run("./backup")
         shutil.chown(schema, "root")
-        # The second one is known to be a schema only from the restored copy.
-        for stage, mode in (("check", 0o755), ("prepare", 0o700)):
+
+        def refusal(stage, mode):
             schema.chmod(mode)
-            said = a.run("./restore", code=1, KOI_RESTORE=stage, KOI_RESTORE_TO="latest", KOI_RESTORE_ID="1")
-            self.assertIn(f"mysql cannot move {schema}", said)
+            return a.run("./restore", code=1, KOI_RESTORE=stage, KOI_RESTORE_TO="latest", KOI_RESTORE_ID="1")
+
+        self.assertIn(f"mysql cannot move {schema}", refusal("check", 0o755))
+        self.assertIn(f"mysql cannot read {schema}", refusal("check", 0o700))
+        # Now only the restored copy shows that it is a schema.
+        with (self.folder / "my.cnf").open("a") as file:
+            file.write("ignore_db_dirs = app\n")
+        self.assertIn(f"mysql cannot move {schema}", refusal("prepare", 0o700))
+
+    def test_an_unreadable_folder_is_a_problem_on_a_standby_without_backups(self):
+        a, b = self.a, self.b
+        del b.variables["BACKUP_FOLDER"]
+        self.form(b)
+        (b.data / "private").mkdir(0o700)
+        b.await_status(a, "MARIADB_UNREADABLE_FOLDER", KOI_PEERS=f"{a.name}={a.address}")
+        self.assertNotIn("MARIADB_UNREADABLE_FOLDER", b.status(a, KOI_PEERS=""))
 
     def test_an_unreadable_folder_is_a_problem_unless_the_running_server_ignores_it(self):
         a, options = self.a, self.folder / "my.cnf"
@@ -110,16 +124,15 @@ class BackupTest(ScriptsCase):
         (a.data / "dumps").mkdir(0o755)  # the backup has it, without its file
         a.status(a)
         a.run("./backup")
-        for name in ("private", "notes", "#rocksdb"):
-            (a.data / name).mkdir(0o700)
         for name in ("notes", "#rocksdb"):
+            (a.data / name).mkdir(0o700)
             shutil.chown(a.data / name, "mysql")
-        files = [a.data / name / "file" for name in ("dumps", "private", "notes", "#rocksdb")]
+        files = [a.data / name / "file" for name in ("dumps", "notes", "#rocksdb")]
         for file in files:
             file.write_text("mine")
         for stage in ("check", "prepare", "install"):
             a.run("./restore", KOI_RESTORE=stage, KOI_RESTORE_TO="latest", KOI_RESTORE_ID="1")
-        self.assertEqual([True, True, True, False], [file.exists() for file in files])
+        self.assertEqual([True, True, False], [file.exists() for file in files])
         self.assertTrue((a.data / "app/written.ibd").exists())
 
     def test_an_empty_database_waits_for_a_restore_from_the_folder_of_another_cluster(self):

@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 
 /** Refuses an installation, data or settings that the template cannot use. It changes nothing. */
 public record Check(Instance db) {
@@ -51,9 +52,7 @@ public record Check(Instance db) {
       refuse(
           "%s has the data in %s. Give data=%s.".formatted(configuration.source(), named, named));
     }
-    new OtherFolders(db)
-        .unreadable(() -> judged(options, false).get("ignore_db_dirs"))
-        .ifPresent(this::warnOfUnreadable);
+    unreadableFolder().ifPresent(this::warnOfUnreadable);
     for (String obstacle : SettingsRules.standbyObstacles(options, db.call())) {
       if (!db.has(Marker.KOI_MEMBER)) {
         refuse(obstacle);
@@ -66,6 +65,12 @@ public record Check(Instance db) {
               "The rows of encrypted tables are not encrypted in the binary log, the relay log and"
                   + " their archive. Backups do not include the keys.");
     }
+  }
+
+  /** Names a folder that stops copies once the server has started with its present options. */
+  Optional<String> unreadableFolder() {
+    return new OtherFolders(db)
+        .unreadable(() -> judged(new Configuration(db).options(), false).get("ignore_db_dirs"));
   }
 
   /** A single server without backups works with such a folder. */

@@ -30,7 +30,9 @@ public record Restore(Instance db) {
   }
 
   private Restorer planned() {
-    new OtherFolders(db).requireMovable(db.state(FOLDER));
+    OtherFolders folders = new OtherFolders(db);
+    new Check(db).unreadableFolder().ifPresent(folders::refuse); // the standbys need copies next
+    folders.requireMovable(db.state(FOLDER));
     Restorer restorer = Restorer.planned(db, true);
     restorer.requireRoom(db.data());
     return restorer;

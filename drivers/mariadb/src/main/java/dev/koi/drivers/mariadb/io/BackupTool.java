@@ -18,7 +18,8 @@ public record BackupTool(Instance db) {
 
   /** The command that copies the running server. */
   public Command backup(Path folder) {
-    new OtherFolders(db).requireReadable(); // the tool's last error does not name the folder
+    OtherFolders folders = new OtherFolders(db);
+    folders.unreadable().ifPresent(folders::refuse); // the tool's last error does not name it
     // This also fails if another server has the socket, which the tool would lock.
     try (Connection session = new Server(db).connect()) {
       new Programs(db).requireTool("mariadb-backup", Server.version(session));

@@ -35,10 +35,6 @@ public record OtherFolders(Instance db) {
         .map(folder -> Processes.user() + " cannot read " + folder);
   }
 
-  public void requireReadable() {
-    unreadable().ifPresent(this::refuse);
-  }
-
   /**
    * The names of those that stay in place when this copy replaces the data. No copy has their
    * files, so they must not expire. The server's own folders, such as #rocksdb, are replaced.
@@ -71,7 +67,7 @@ public record OtherFolders(Instance db) {
         .filter(Files::isDirectory);
   }
 
-  private void refuse(String cause) {
+  public void refuse(String cause) {
     throw new Failure("On %s, %s: %s.".formatted(db.call().node(), cause, ADVICE));
   }
 }

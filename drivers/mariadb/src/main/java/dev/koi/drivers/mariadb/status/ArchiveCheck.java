@@ -14,7 +14,6 @@ import dev.koi.drivers.mariadb.io.Archiver;
 import dev.koi.drivers.mariadb.io.DataDirectory;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.Marker;
-import dev.koi.drivers.mariadb.io.OtherFolders;
 import dev.koi.drivers.mariadb.io.Repository;
 import dev.koi.drivers.mariadb.plan.RestorePlanner;
 import java.time.Duration;
@@ -67,26 +66,12 @@ record ArchiveCheck(Instance db) {
                       "unless one is in progress, run `koi replica backup" + db.groupOption() + "`")
                   .fromLevel(5, db.call()));
     }
-    reportUnreadableFolder();
     db.out().line("KOI_ARCHIVER " + (error.isEmpty() && !awaitsRestore ? "ok" : "failing"));
     if (!error.isEmpty()) {
       db.out()
           .finding(
               Finding.problem(
                   "MARIADB_ARCHIVE_FAILING", "The binary log is not archived: " + error, advice()));
-    }
-  }
-
-  private void reportUnreadableFolder() {
-    String cause = db.read(Marker.UNREADABLE_FOLDER);
-    if (!cause.isEmpty()) {
-      db.out()
-          .finding(
-              Finding.problem(
-                      "MARIADB_UNREADABLE_FOLDER",
-                      "No backup can be taken, because " + cause,
-                      OtherFolders.ADVICE)
-                  .fromLevel(7, db.call()));
     }
   }
 
@@ -142,7 +127,6 @@ record ArchiveCheck(Instance db) {
         return;
       }
       new Archiver(db).run();
-      db.note(Marker.UNREADABLE_FOLDER, new OtherFolders(db).unreadable().orElse(""));
       List<ArchivedTerm> terms = repository.terms();
       List<ArchivedRun> runs = logs.runs(repository, terms);
       // They are read last, because a backup is recorded before it lets any log expire.

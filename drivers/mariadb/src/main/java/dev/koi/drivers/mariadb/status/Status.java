@@ -63,6 +63,7 @@ public final class Status {
       return notFollowing(db, "its tables are not upgraded yet");
     }
     new CertificateCheck(db).run();
+    new FolderCheck(db).run();
     String pending = db.read(Marker.PENDING);
     if (server.runsReplacedProgram()
         && !local.ask(server, session -> new VersionCheck(db, session).reportReplacedProgram())) {
