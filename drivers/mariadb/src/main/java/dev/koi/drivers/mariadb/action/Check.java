@@ -22,7 +22,6 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 
 /** Refuses an installation, data or settings that the template cannot use. It changes nothing. */
 public record Check(Instance db) {
@@ -52,7 +51,7 @@ public record Check(Instance db) {
       refuse(
           "%s has the data in %s. Give data=%s.".formatted(configuration.source(), named, named));
     }
-    unreadableFolder().ifPresent(this::warnOfUnreadable);
+    new OtherFolders(db).unreadable(this::ignoredFolders).ifPresent(this::warnOfUnreadable);
     for (String obstacle : SettingsRules.standbyObstacles(options, db.call())) {
       if (!db.has(Marker.KOI_MEMBER)) {
         refuse(obstacle);
@@ -67,10 +66,9 @@ public record Check(Instance db) {
     }
   }
 
-  /** Names a folder that stops copies once the server has started with its present options. */
-  Optional<String> unreadableFolder() {
-    return new OtherFolders(db)
-        .unreadable(() -> judged(new Configuration(db).options(), false).get("ignore_db_dirs"));
+  /** The ignore_db_dirs with which the server would start. */
+  String ignoredFolders() {
+    return judged(new Configuration(db).options(), false).get("ignore_db_dirs");
   }
 
   /** A single server without backups works with such a folder. */

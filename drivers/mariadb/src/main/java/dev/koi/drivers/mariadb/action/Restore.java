@@ -31,7 +31,7 @@ public record Restore(Instance db) {
 
   private Restorer planned() {
     OtherFolders folders = new OtherFolders(db);
-    new Check(db).unreadableFolder().ifPresent(folders::refuse); // the standbys need copies next
+    folders.requireReadable(new Check(db)::ignoredFolders); // the standbys need copies next
     folders.requireMovable(db.state(FOLDER));
     Restorer restorer = Restorer.planned(db, true);
     restorer.requireRoom(db.data());

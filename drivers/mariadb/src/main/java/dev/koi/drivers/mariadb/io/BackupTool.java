@@ -19,7 +19,7 @@ public record BackupTool(Instance db) {
   /** The command that copies the running server. */
   public Command backup(Path folder) {
     OtherFolders folders = new OtherFolders(db);
-    folders.unreadable().ifPresent(folders::refuse); // the tool's last error does not name it
+    folders.requireReadable(folders::ignoredByRunningServer); // the tool's error names none
     // This also fails if another server has the socket, which the tool would lock.
     try (Connection session = new Server(db).connect()) {
       new Programs(db).requireTool("mariadb-backup", Server.version(session));

@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 /** What the data directory holds, and how a complete copy takes its place. */
 public record DataDirectory(Instance db) {
   /** MariaDB 11.8 makes the last one beside its binary log. */
-  private static final List<String> SYSTEM_FOLDERS =
+  static final List<String> SYSTEM_FOLDERS =
       List.of("mysql", "sys", "performance_schema", LOST_AND_FOUND, "#binlog_cache_files");
 
   private static final Pattern SERVER_FILE =

@@ -17,16 +17,21 @@ public record OtherFolders(Instance db) {
 
   public static final String ADVICE = "change its owner, or move it away";
 
-  /** Names a folder that makes mariadb-backup fail on the running server. */
-  public Optional<String> unreadable() {
-    return unreadable(() -> {
-      try (Connection session = new Server(db).connect()) {
-        return session.row("SELECT @@ignore_db_dirs AS ignored").text("ignored");
-      }
-    });
+  public String ignoredByRunningServer() {
+    try (Connection session = new Server(db).connect()) {
+      return session.row("SELECT @@ignore_db_dirs AS ignored").text("ignored");
+    }
   }
 
-  /** Takes the server's ignore_db_dirs, which the tool splits at commas and skips. */
+  public void requireReadable(Supplier<String> ignored) {
+    unreadable(ignored).ifPresent(this::refuse);
+  }
+
+  /**
+   * Names a folder that makes mariadb-backup fail.
+   *
+   * @param ignored the server's ignore_db_dirs, which the tool splits at commas and skips
+   */
   public Optional<String> unreadable(Supplier<String> ignored) {
     return folders()
         .filter(each -> !Files.isReadable(each))
@@ -57,6 +62,7 @@ public record OtherFolders(Instance db) {
 
   private static boolean stays(Path folder, Path copy) {
     return !Disk.name(folder).startsWith("#")
+        && !DataDirectory.SYSTEM_FOLDERS.contains(Disk.name(folder))
         && !DataDirectory.isSchema(folder)
         && !DataDirectory.isSchema(copy.resolve(Disk.name(folder)));
   }
@@ -67,7 +73,7 @@ public record OtherFolders(Instance db) {
         .filter(Files::isDirectory);
   }
 
-  public void refuse(String cause) {
+  private void refuse(String cause) {
     throw new Failure("On %s, %s: %s.".formatted(db.call().node(), cause, ADVICE));
   }
 }

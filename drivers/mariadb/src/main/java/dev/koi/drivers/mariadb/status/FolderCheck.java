@@ -15,9 +15,7 @@ record FolderCheck(Instance db) {
       return;
     }
     if (db.conditions().isDue("folders", Duration.ofSeconds(10))) {
-      db.inBackground(
-          "The check of the data directory",
-          own -> own.note(Marker.UNREADABLE_FOLDER, new OtherFolders(own).unreadable().orElse("")));
+      db.inBackground("The check of the data directory", FolderCheck::look);
     }
     String cause = db.read(Marker.UNREADABLE_FOLDER);
     if (!cause.isEmpty()) {
@@ -28,6 +26,14 @@ record FolderCheck(Instance db) {
                       "No backup or copy can be taken from this server, because " + cause,
                       OtherFolders.ADVICE)
                   .fromLevel(7, db.call()));
+    }
+  }
+
+  private static void look(Instance db) {
+    OtherFolders folders = new OtherFolders(db);
+    String cause = folders.unreadable(folders::ignoredByRunningServer).orElse("");
+    if (!cause.equals(db.read(Marker.UNREADABLE_FOLDER))) {
+      db.note(Marker.UNREADABLE_FOLDER, cause);
     }
   }
 }

@@ -49,11 +49,11 @@ class DataDirectoryTest {
   }
 
   @Test
-  void anUnknownFolderBesideItIsKeptAndDoesNotExpire() throws IOException {
+  void aFolderWithoutTablesStaysInPlace() throws IOException {
     createFile("dumps/shop.sql");
     replaceEmptyDatabase("mysql_upgrade_info");
-    assertThat(data.resolve(".koi/old-1/dumps/shop.sql")).exists();
-    assertThat(data.resolve(".koi/old-1/koi_expires")).doesNotExist();
+    assertThat(data.resolve("dumps/shop.sql")).exists();
+    assertThat(Disk.names(data.resolve(".koi"))).isEmpty();
   }
 
   @Test
