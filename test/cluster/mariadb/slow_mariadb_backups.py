@@ -2,6 +2,7 @@
 
 import re
 import shutil
+import subprocess
 import time
 from datetime import UTC, datetime
 
@@ -94,6 +95,24 @@ class BackupTest(ScriptsCase):
         with (self.folder / "my.cnf").open("a") as file:
             file.write("ignore_db_dirs = app\n")
         self.assertIn(f"mysql cannot move {schema}", refusal("prepare", 0o700))
+
+    def test_a_schema_on_a_mount_point_is_named_before_any_data_is_replaced(self):
+        a, b = self.a, self.b
+        self.form(b)
+        b.await_rows("1")
+        a.status(a)
+        a.run("./backup")
+        b.run("./stop")
+        for node in (a, b):
+            subprocess.run(["mount", "--bind", node.data / "app", node.data / "app"], check=True)
+            self.addCleanup(subprocess.run, ["umount", "--lazy", node.data / "app"], check=True)
+        refusal = a.run("./restore", code=1, KOI_RESTORE="check", KOI_RESTORE_TO="latest")
+        self.assertIn(f"{a.data}/app is a mount point", refusal)
+        self.assertIn(f"{b.data}/app is a mount point", b.run("./reinit", code=1))
+        b.run("./start")
+        self.assertNotIn("Copying", b.follow(a))
+        a.insert(2)
+        b.await_rows("1 2")
 
     def test_an_unreadable_folder_is_a_problem_on_a_standby_without_backups(self):
         a, b = self.a, self.b

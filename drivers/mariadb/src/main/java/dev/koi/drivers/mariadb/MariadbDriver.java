@@ -21,10 +21,12 @@ import dev.koi.drivers.mariadb.action.Restore;
 import dev.koi.drivers.mariadb.action.Start;
 import dev.koi.drivers.mariadb.action.Sync;
 import dev.koi.drivers.mariadb.action.Upgrade;
+import dev.koi.drivers.mariadb.io.Cloner;
 import dev.koi.drivers.mariadb.io.FormerDirectories;
 import dev.koi.drivers.mariadb.io.Instance;
 import dev.koi.drivers.mariadb.io.KeptConnection;
 import dev.koi.drivers.mariadb.io.Marker;
+import dev.koi.drivers.mariadb.io.OtherFolders;
 import dev.koi.drivers.mariadb.io.OwnLogin;
 import dev.koi.drivers.mariadb.io.Server;
 import dev.koi.drivers.mariadb.io.UnflushedLog;
@@ -67,6 +69,7 @@ public final class MariadbDriver implements Driver {
       case "validate" -> new Check(db).settings();
       case "hand-back" -> new HandBack(db).run();
       case "reinit" -> {
+        new OtherFolders(db).requireMovable(db.state(Cloner.FOLDER));
         Disk.makeFolder(db.state());
         db.set(Marker.REINIT);
       }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -24,7 +25,7 @@ public record OtherFolders(Instance db) {
   }
 
   public void requireReadable(Supplier<String> ignored) {
-    unreadable(ignored).ifPresent(this::refuse);
+    unreadable(ignored).ifPresent(cause -> refuse(cause, ADVICE));
   }
 
   /**
@@ -49,15 +50,21 @@ public record OtherFolders(Instance db) {
   }
 
   /**
-   * Only who may write to a folder can move it. If the copy is not made yet, this finds the folders
-   * that any copy would replace.
+   * Only who may write to a folder can move it, and nobody can move a mount point. If the copy is
+   * not made yet, this finds the folders that any copy would replace.
    */
   public void requireMovable(Path copy) {
-    folders()
-        .filter(each -> !Files.isWritable(each) && !Files.isSymbolicLink(each))
-        .filter(each -> !stays(each, copy))
-        .findFirst()
-        .ifPresent(folder -> refuse(Processes.user() + " cannot move " + folder));
+    Predicate<Path> isMountPoint = Disk.mountPoints();
+    for (Path folder : folders().filter(each -> !Files.isSymbolicLink(each)).toList()) {
+      if (isMountPoint.test(folder) && !stays(folder, copy)) {
+        refuse(
+            folder + " is a mount point, which a copy cannot replace",
+            "put its files on the file system of " + db.data());
+      }
+      if (!Files.isWritable(folder) && !stays(folder, copy)) {
+        refuse(Processes.user() + " cannot move " + folder, ADVICE);
+      }
+    }
   }
 
   private static boolean stays(Path folder, Path copy) {
@@ -73,7 +80,7 @@ public record OtherFolders(Instance db) {
         .filter(Files::isDirectory);
   }
 
-  private void refuse(String cause) {
-    throw new Failure("On %s, %s: %s.".formatted(db.call().node(), cause, ADVICE));
+  private void refuse(String cause, String advice) {
+    throw new Failure("On %s, %s: %s.".formatted(db.call().node(), cause, advice));
   }
 }
