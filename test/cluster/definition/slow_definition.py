@@ -112,6 +112,12 @@ class RolloutTest(DefinitionCase):
         self.obeyed(self.site["a"], "apply", self.file(version(2)), "--no-wait", "--settle", "5m")
         self.eventually(lambda: self.actions(since, "start"), "a standby is changed")
         self.assertIn("is under way", self.apply(version(3), code=1)["message"])
+
+        def advice():
+            problems = (self.site["a"].status() or {}).get("problems", [])
+            return {each["next"].split(";")[0] for each in problems if each["code"] == "SERVICE_DIFFERS"}
+
+        self.eventually(lambda: advice() == {"wait for the change that is under way"}, "it advises waiting")
         self.assertEqual("taken-back", self.change("config", "rollback")["state"])
         self.assertEqual(master, self.settle())
         self.assert_everywhere(CONF, "v1")

@@ -8,6 +8,7 @@ import dev.koi.core.message.GroupReport;
 import dev.koi.core.message.Message;
 import dev.koi.core.message.ServiceDigest;
 import dev.koi.core.name.GroupName;
+import dev.koi.core.name.NodeId;
 import dev.koi.core.name.NodeName;
 import dev.koi.core.name.ServiceName;
 import dev.koi.core.problem.ProblemKind;
@@ -30,9 +31,12 @@ final class DifferenceProblems {
   private final GroupName group;
   private final Peer peer;
   private final GroupReport report;
+  private final boolean isRollingOut;
   private final List<Problem> problems;
 
-  private DifferenceProblems(GroupName group, Peer peer, List<Problem> problems) {
+  private DifferenceProblems(
+      GroupName group, Peer peer, boolean isRollingOut, List<Problem> problems) {
+    this.isRollingOut = isRollingOut;
     this.group = group;
     this.peer = peer;
     this.report = Objects.requireNonNull(peer.group(group));
@@ -41,6 +45,7 @@ final class DifferenceProblems {
 
   static List<Problem> of(ClusterView cluster, SortedSet<GroupName> groups, Moment now) {
     List<Problem> problems = new ArrayList<>();
+    boolean isRollingOut = isRollingOut(cluster);
     for (GroupName group : groups) {
       ServiceComparison comparison =
           new ServiceComparison(
@@ -50,7 +55,7 @@ final class DifferenceProblems {
         if (latest != null && DefinitionFindings.isBehind(latest.health().findings())) {
           continue;
         }
-        DifferenceProblems node = new DifferenceProblems(group, peer, problems);
+        DifferenceProblems node = new DifferenceProblems(group, peer, isRollingOut, problems);
         ServiceName lacking = comparison.lacking(peer.id());
         if (lacking != null) {
           node.lacks(lacking);
@@ -60,6 +65,14 @@ final class DifferenceProblems {
       }
     }
     return problems;
+  }
+
+  private static boolean isRollingOut(ClusterView cluster) {
+    NodeId id = cluster.leader();
+    Peer leader = id == null ? null : cluster.heard().peer(id);
+    return leader != null
+        && leader.health().findings().stream()
+            .anyMatch(each -> each.is(ProblemKind.ROLLOUT_RUNNING));
   }
 
   /** A folder that was not copied: as master the node would serve less, and nothing would fail. */
@@ -183,7 +196,13 @@ final class DifferenceProblems {
         .formatted(line, ServiceDigester.NODE_SPECIFIC_FILE);
   }
 
-  private void add(ProblemKind kind, ServiceName service, String text, String next) {
+  /** A roll-out changes one node after the other, and a repair by hand would disturb it. */
+  private void add(ProblemKind kind, ServiceName service, String text, String repair) {
+    boolean mayEnd =
+        isRollingOut
+            && (kind == ProblemKind.SERVICE_DIFFERS || kind == ProblemKind.SERVICE_MISSING);
+    String next =
+        (mayEnd ? "wait for the change that is under way; if this remains, " : "") + repair;
     problems.add(
         Problem.of(
             peer.card().name().text(), kind.of(text, next).inGroup(group).ofService(service)));
