@@ -173,7 +173,7 @@ public final class RoundSteps {
       }
       case RUNNING ->
           timers.commandHasLasted(settings.timeout(), at.now())
-              ? fail("the command has not ended within patching.timeout, and still runs")
+              ? fail("the command did not end within patching.timeout, and was left running")
               : new PatchAction.Wait(null);
       case KILLED -> fail("the command was killed");
       case ENDED ->
