@@ -79,7 +79,7 @@ class PatchRoundTest {
   @ParameterizedTest
   @CsvSource({
     "COMMAND_FAILS, UPDATE, exit code 100",
-    "COMMAND_HANGS, UPDATE, still runs",
+    "COMMAND_HANGS, UPDATE, left running",
     "COMMAND_KILLED, UPDATE, was killed",
     "BREAKS_RUNNING_SERVICE, VERIFY, ''",
   })
