@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** What a group lacks while a roll-out restarts a standby that no other one can replace. */
 final class StandbyCautions {
@@ -54,6 +55,14 @@ final class StandbyCautions {
             "%s, the last healthy standby of %s, restarts, and no node can take over meanwhile"
                 .formatted(peer.card().name(), group));
       }
+      if (change != null
+          && !change.names(kind -> kind == ServiceChange.Kind.REINIT).isEmpty()
+          && isMasterImpaired(at, group)) {
+        cautions.add(
+            ("the master of %s reports a problem (see `koi status`), and %s is no standby while"
+                    + " that prevents the copy")
+                .formatted(group, peer.card().name()));
+      }
       if (stopsGroup && isRequiredForZones(at, group, peer)) {
         cautions.add(
             "commits of %s wait while %s restarts, because of `other_zone require`"
@@ -65,6 +74,13 @@ final class StandbyCautions {
       }
     }
     return cautions;
+  }
+
+  private static boolean isMasterImpaired(Situation at, GroupName group) {
+    return at.heard().reporting(group).stream()
+        .filter(peer -> at.agreed().group(group).isHeldBy(peer.id()))
+        .flatMap(peer -> Stream.ofNullable(peer.group(group)))
+        .anyMatch(GroupReport::isImpaired);
   }
 
   /** Whether commits need a standby in another zone, and would have none without this one. */
