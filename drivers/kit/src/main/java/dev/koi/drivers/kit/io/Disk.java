@@ -284,14 +284,6 @@ public final class Disk {
     }
   }
 
-  /** Tells mount points, also those of bind mounts, which {@link #device} does not show. */
-  public static Predicate<Path> mountPoints() {
-    List<String> points =
-        read(Path.of("/proc/self/mountinfo")).lines().map(line -> line.split(" ", 6)[4]).toList();
-    return folder ->
-        points.contains(real(folder).toString().replace("\\", "\\134").replace(" ", "\\040"));
-  }
-
   /** Equal for the paths of one file system. */
   public static Object device(Path path) {
     try {

@@ -2,12 +2,12 @@ package dev.koi.drivers.mariadb.io;
 
 import dev.koi.drivers.kit.contract.Failure;
 import dev.koi.drivers.kit.io.Disk;
+import dev.koi.drivers.kit.io.MountTable;
 import dev.koi.drivers.kit.io.Processes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -16,7 +16,10 @@ public record OtherFolders(Instance db) {
   /** It belongs to root if the data directory is a mount point. */
   static final String LOST_AND_FOUND = "lost+found";
 
-  public static final String ADVICE = "change its owner, or move it away";
+  /** A copy of a schema's files also fails mariadb-backup once it is readable. */
+  public static final String ADVICE =
+      "move it out of the data directory; only if it is a schema in use, give it and its files to"
+          + " the server's user instead";
 
   public String ignoredByRunningServer() {
     try (Connection session = new Server(db).connect()) {
@@ -54,12 +57,12 @@ public record OtherFolders(Instance db) {
    * not made yet, this finds the folders that any copy would replace.
    */
   public void requireMovable(Path copy) {
-    Predicate<Path> isMountPoint = Disk.mountPoints();
+    MountTable mounts = MountTable.read();
     for (Path folder : folders().filter(each -> !Files.isSymbolicLink(each)).toList()) {
-      if (isMountPoint.test(folder) && !stays(folder, copy)) {
+      if (mounts.isMountPoint(Disk.real(folder)) && !stays(folder, copy)) {
         refuse(
             folder + " is a mount point, which a copy cannot replace",
-            "put its files on the file system of " + db.data());
+            "while the server is stopped, replace the mount by a folder with the same files");
       }
       if (!Files.isWritable(folder) && !stays(folder, copy)) {
         refuse(Processes.user() + " cannot move " + folder, ADVICE);
