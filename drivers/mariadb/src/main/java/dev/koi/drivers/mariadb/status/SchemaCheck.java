@@ -21,9 +21,12 @@ public record SchemaCheck(Instance db) {
       ORDER BY 1 LIMIT 4\
       """;
 
+  private static final Duration INTERVAL = Duration.ofMinutes(5);
+  private static final String DELAY = " (koi notices it within " + INTERVAL.toMinutes() + " min)";
+
   /** The survey reads every table's definition, so it is rare, and its result is kept. */
   void run() {
-    if (db.conditions().isDue("survey", Duration.ofMinutes(5))) {
+    if (db.conditions().isDue("survey", INTERVAL)) {
       db.inBackground("The survey of the tables", SchemaCheck::survey);
     }
     String tables = otherTables();
@@ -35,7 +38,7 @@ public record SchemaCheck(Instance db) {
                   "MARIADB_MEMORY_TABLES",
                   "A standby that restarts empties its MEMORY tables, and then needs a new copy: "
                       + memory,
-                  "run ALTER TABLE ... ENGINE=InnoDB"));
+                  "run ALTER TABLE ... ENGINE=InnoDB" + DELAY));
     }
     if (!tables.isEmpty() && !db.call().flag("ALLOW_OTHER_ENGINES")) {
       db.out()
@@ -43,7 +46,9 @@ public record SchemaCheck(Instance db) {
               Finding.problem(
                   "MARIADB_OTHER_ENGINES",
                   "A crash can lose commits in tables that are not InnoDB: " + tables,
-                  "run ALTER TABLE ... ENGINE=InnoDB, or set the parameter allow_other_engines"));
+                  "run ALTER TABLE ... ENGINE=InnoDB"
+                      + DELAY
+                      + ", or set the parameter allow_other_engines"));
     }
   }
 
