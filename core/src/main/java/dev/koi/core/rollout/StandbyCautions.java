@@ -59,8 +59,8 @@ final class StandbyCautions {
           && !change.names(kind -> kind == ServiceChange.Kind.REINIT).isEmpty()
           && isMasterImpaired(at, group)) {
         cautions.add(
-            ("the master of %s reports a problem (see `koi status`), and %s is no standby while"
-                    + " that prevents the copy")
+            ("the master of %s reports a problem (see `koi status`); if that makes the copy fail,"
+                    + " %s stays stopped until it is solved")
                 .formatted(group, peer.card().name()));
       }
       if (stopsGroup && isRequiredForZones(at, group, peer)) {
