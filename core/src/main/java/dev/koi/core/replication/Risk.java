@@ -16,8 +16,12 @@ public sealed interface Risk {
   /** A node that has the service, or is a member, is no working standby. */
   record StandbyUnusable(NodeName node, Condition condition) implements Risk {}
 
-  /** The master waits for more standbys than are following. */
-  record WritesBlocked(int following, int needed) implements Risk {}
+  /**
+   * The master waits for more standbys than are following.
+   *
+   * @param mayContinue whether its policy already lets it go on without them
+   */
+  record WritesBlocked(int following, int needed, boolean mayContinue) implements Risk {}
 
   /** With {@code other_zone require}: no standby outside the master's zone is following. */
   record NoRemoteStandby(ZoneName zone) implements Risk {}
@@ -86,7 +90,8 @@ public sealed interface Risk {
       risks.add(
           zones != null && zones.lacksRequiredStandby(set.epoch())
               ? new NoRemoteStandby(zones.zone())
-              : new WritesBlocked(acknowledging, set.sync().count()));
+              : new WritesBlocked(
+                  acknowledging, set.sync().count(), master != null && !master.policy().blocks()));
     }
     if (set.required() < wanted) {
       risks.add(new Unprotected(set.required(), wanted));

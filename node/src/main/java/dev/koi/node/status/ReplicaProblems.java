@@ -49,8 +49,11 @@ public final class ReplicaProblems {
               "Writes to %s wait for standbys: %s of the %s needed are following"
                   .formatted(group, r.following(), r.needed()),
               null,
-              "writes wait until a standby is back and has caught up; to accept them with fewer"
-                  + " copies, run `koi service set SERVICE without_standbys=continue --cluster`");
+              r.mayContinue()
+                  ? "wait a few seconds; if this lasts, bring a standby back"
+                  : "writes wait until a standby is back and has caught up; to accept them with"
+                      + " fewer copies, run `koi service set SERVICE without_standbys=continue"
+                      + " --cluster`");
       case Risk.NoRemoteStandby r ->
           Problem.of(
               ProblemKind.WRITES_BLOCKED,
