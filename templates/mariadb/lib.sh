@@ -128,18 +128,19 @@ DELIMITER ;"
 
 # shut_primary_down FAST_SHUTDOWN [SQL [SECONDS]]: a shutdown tells waiting clients that their commits
 # succeeded, so it begins only when none waits and no other can (SAFETY Q6). The session keeps its lock until
-# it is ended. The SQL comes first, and has so many more seconds.
+# it is ended. The SQL prepares the shutdown, which also works without it, as when a full /tmp fails it.
 shut_primary_down() {
   read -r socket <"$STATE/socket" || return 1
   client=${MARIADBD%/*}/../bin/mariadb
   [ -x "$client" ] || client=mariadb
-  fast=$1 before=${2:-} seconds=$((15 + ${3:-0}))
+  fast=$1 before=${2:-} seconds=$((5 + ${3:-0}))
   set -- "$client" --no-defaults --socket="$socket" --user="$(id -un)" --skip-ssl --skip-reconnect -NBne
   # Another server may have taken the socket.
   [ "$(timeout 5 "$@" 'SELECT @@datadir' 2>/dev/null)" -ef "$MARIADB_DATA" ] || return 1
   find_distant_sessions
-  timeout "$seconds" "$@" "
-$before
+  [ -z "$before" ] || timeout "$seconds" "$@" "$before" >/dev/null ||
+    echo "The preparation of the shutdown has failed; shutting down without it"
+  timeout 15 "$@" "
     SET lock_wait_timeout = 2, max_statement_time = 0; SET GLOBAL innodb_fast_shutdown = $fast;
     BACKUP STAGE START; BACKUP STAGE BLOCK_COMMIT;
 $end_distant

@@ -156,6 +156,18 @@ class HistoryTest(ScriptsCase):
         self.assertNotIn("did not shut down", b.demote("move"))
         self.assertEqual(a.position(), b.position())
 
+    def test_move_shuts_the_master_down_although_it_cannot_make_temporary_tables(self):
+        temporary = self.folder / "temporary"
+        temporary.mkdir()
+        shutil.chown(temporary, "mysql")
+        with (self.folder / "my.cnf").open("a") as file:
+            file.write(f"tmpdir = {temporary}\n")
+        self.form(self.b)
+        temporary.chmod(0o500)
+        self.assertNotIn("did not shut down", self.a.demote("move"))
+        temporary.chmod(0o700)
+        self.assertEqual(self.a.position(), self.b.position())
+
     def crash_in(self, master, standby, *statements):
         """The last statement is in the binary log, and waits for the standby before InnoDB runs it."""
         with master.client() as session:
